@@ -9,7 +9,7 @@ import type { AppResponse } from '../../src/plugin/app-tests.js';
 import { looksRandom } from '../../src/secrets/fields.js';
 import { hideInData, withStandIns } from '../../src/secrets/hide.js';
 import { parsed } from '../requests/body.js';
-import { ROUND_ID } from '../requests/credentials.js';
+import { ROUND_ID } from '../../src/secrets/possible-tokens.js';
 import { withoutMiddle } from './differences.js';
 import { operationIn } from './graphql-words.js';
 import { errorsIn } from '../requests/graphql.js';

@@ -5,7 +5,7 @@ import { jsonOf } from '../../src/history/json.js';
 import { answeredBy, type Operation } from '../../src/history/op.js';
 import { isRefusal, isSuccess, isUnexplainedRedirect, type RecordedRequest } from '../../src/history/requests.js';
 import { parsed } from '../requests/body.js';
-import { ROUND_ID } from '../requests/credentials.js';
+import { ROUND_ID } from '../../src/secrets/possible-tokens.js';
 import { clipDiffering, clipForm, showDiffering } from './differences.js';
 import { READ, SETUP } from '../file.js';
 import { isPage, textOfPage } from './pages.js';

@@ -2,6 +2,7 @@
 import { knownSecrets } from '../../src/secrets/known.js';
 import { leavesOf } from '../../src/secrets/map-data.js';
 import { isSecretLeaf, LEAST_TOKEN_LENGTH } from '../../src/secrets/fields.js';
+import { ROUND_ID } from '../../src/secrets/possible-tokens.js';
 import { evidentIn } from '../../src/secrets/search.js';
 import { fieldsIn, tokensIn } from '../../src/secrets/tokens.js';
 
@@ -11,7 +12,6 @@ const NO_CREDENTIAL = /idempoten|cache|surrogate|authenticate|^access-control-/i
 /** The parameter is either an API key or the key of some data. The latter has the id of its round. */
 const KEY_PARAMETER = /(?<=[?&]key=)[^&#\s…]{12,}/gi;
 const ARGUMENT = /\b(\w+)\s*:\s*\$(\w+)/g;
-export const ROUND_ID = /[a-z]{1,10}-[a-z\d]{1,7}-\d{6}/;
 /** A word or a sentence, as in `{ errors: { password: "can't be blank" } }`. It is hidden only in its own field. */
 const PROSE = /^[A-Za-z][a-z']{0,10}( [a-z']+)*\.?$/;
 

@@ -3,7 +3,7 @@ import { andList } from '../../runner/index.js';
 import { isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { jsonOf } from '../../src/history/json.js';
-import { ROUND_ID } from '../requests/credentials.js';
+import { ROUND_ID } from '../../src/secrets/possible-tokens.js';
 
 /** Stands for a value of which only its presence is compared. */
 export const VARIES = '<varies>';

@@ -10,7 +10,10 @@ import { MEBIBYTE } from '../../src/text-file.js';
 import { importsOf } from './imports.js';
 
 const CODE = /\.([mc]?[jt]s|py)$/;
-const SETTINGS = /\.(conf|cnf|cfg|ini|toml|ya?ml|env|json|properties)$/;
+const SETTINGS = /\.(conf|cnf|cfg|ini|toml|ya?ml|env|json|properties)$|(^|[/\\])\.env\.[\w.]+$/;
+const SECRETS_FOLDER = /[/\\]\.?secrets[/\\][^/\\]+$/;
+/** A store may keep each key in a file. */
+const DATA_FILE = /^keys?(?![a-z])|\.log$/i;
 const NAMED_STRING = /\b(\w{1,60})["']?(?::| =) ?["'`]([^"'`\n]{1,60})/g;
 /** A generated value has both cases, or is long and hexadecimal. A name such as `postgres-17.2` has neither. */
 const GENERATED = /^(?=.*[a-z])(?=.*[A-Z])[^./]+$|^[\da-f]{32,}$/;
@@ -21,9 +24,22 @@ export function learnSecretsOfModule(path: string): void {
     const { files, used } = importsOf([path]);
     knownSecrets().addNames(files);
     learnGeneratedValues(used.map((name) => process.env[name] ?? ''));
-    for (const file of files) knownSecrets().addPasswords(passwordsIn(file));
+    for (const file of files) learnSecretsOfFile(file);
   } catch {
     // The module reports a file that it cannot read.
+  }
+}
+
+/** Whether a file has settings, or is named like a secret. */
+export function mayHoldSecrets(path: string): boolean {
+  return SETTINGS.test(path) || (holdsOnlySecrets(path) && !CODE.test(path) && !DATA_FILE.test(basename(path)));
+}
+
+export function learnSecretsOfFile(path: string): void {
+  try {
+    knownSecrets().addPasswords(passwordsIn(path));
+  } catch {
+    // Whoever needs the file reports that it cannot be read.
   }
 }
 
@@ -33,11 +49,17 @@ export function learnGeneratedValues(values: readonly string[]): void {
 }
 
 function passwordsIn(path: string): readonly string[] {
-  if (statSync(path).size > MEBIBYTE) return [];
+  // The content of a pipe is meant for another reader.
+  const stats = statSync(path);
+  if (!stats.isFile() || stats.size > MEBIBYTE) return [];
   const text = readFileSync(path, 'utf8');
   if (CODE.test(path)) return passwordsInCode(text);
   if (SETTINGS.test(path)) return secretsIn(text.replace(/^\s*#.*/gm, ''));
-  return isSecretFileName(basename(path)) ? [text] : [];
+  return holdsOnlySecrets(path) ? [text] : [];
+}
+
+function holdsOnlySecrets(path: string): boolean {
+  return isSecretFileName(basename(path)) || SECRETS_FOLDER.test(path);
 }
 
 function passwordsInCode(source: string): readonly string[] {

@@ -1,7 +1,7 @@
 /** Keeps secrets out of standard output and standard error. */
 import { isUtf8 } from 'node:buffer';
 import { jsonOf, parseJson } from '../../src/history/json.js';
-import { hide, hideInRecord } from '../../src/secrets/hide.js';
+import { hide, hideInRecord, maskedBytes } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
 
 /** Hides the secrets in what a command prints. A JSON document remains one. */
@@ -27,8 +27,9 @@ export function filterWrites(stream: NodeJS.WriteStream): (chunk: string | Uint8
   stream.write = (chunk: unknown, ...rest: unknown[]): boolean => {
     knownSecrets().addEnvironment();
     if (typeof chunk === 'string') return write(hide(chunk), ...rest);
-    const isText = chunk instanceof Uint8Array && isUtf8(chunk);
-    return write(isText ? Buffer.from(hide(Buffer.from(chunk).toString())) : chunk, ...rest);
+    if (!(chunk instanceof Uint8Array)) return write(chunk, ...rest);
+    const bytes = Buffer.from(chunk);
+    return write(isUtf8(bytes) ? Buffer.from(hide(bytes.toString())) : (maskedBytes(bytes) ?? bytes), ...rest);
   };
   return write;
 }

@@ -3,7 +3,6 @@
  * in the run's private folder, and are filtered and copied to the results when the run ends. Each secret is overwritten
  * in place, because the recorded sizes that place a line among the faults must still fit.
  */
-import { isUtf8 } from 'node:buffer';
 import {
   closeSync,
   createReadStream,
@@ -17,9 +16,10 @@ import {
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { messageOf } from '../../src/errors.js';
-import { secretSpans } from '../../src/secrets/hide.js';
-import { replaceSpans } from '../../src/secrets/passwords.js';
+import { maskedBytes } from '../../src/secrets/hide.js';
+import { knownSecrets } from '../../src/secrets/known.js';
 import { MEBIBYTE } from '../../src/text-file.js';
+import { learnSecretsOfFile, mayHoldSecrets } from '../shared/code-secrets.js';
 import { SIZES_FILE } from './log-growth.js';
 import { logFilesOf, serviceLogsOf } from './node-logs.js';
 import { FILES } from './run-folder.js';
@@ -40,6 +40,10 @@ export async function publishLogs(privateDir: string, runDir: string): Promise<P
   const sizes = [...new Set(logs.map(({ node }) => `nodes/${node}/${SIZES_FILE}`))]
     .map((path) => ({ path, file: join(privateDir, path) }))
     .filter(({ file }) => existsSync(file));
+  knownSecrets().addEnvironment();
+  // An adapter may have put a node's settings among its logs.
+  for (const { file, name } of logs)
+    if (mayHoldSecrets(name) && !name.endsWith('.json')) learnSecretsOfFile(String(file));
   let hadSecrets = false;
   const troubles: string[] = [];
   for (const { path, file } of [...logs, ...sizes, ...serviceLogsOf(privateDir, 'private')]) {
@@ -64,7 +68,7 @@ export async function publishLogs(privateDir: string, runDir: string): Promise<P
 }
 
 /** Filters the first `size` bytes, which are all that the file had at the start. */
-function maskFile(path: PathLike): { readonly hasMasked: boolean; readonly size: number } {
+export function maskFile(path: PathLike): { readonly hasMasked: boolean; readonly size: number } {
   const file = openSync(path, 'r+');
   using _closing = { [Symbol.dispose]: () => closeSync(file) };
   const { size } = fstatSync(file);
@@ -83,15 +87,4 @@ function maskFile(path: PathLike): { readonly hasMasked: boolean; readonly size:
     position += wholeLines || length - OVERLAP_BYTES;
   }
   return { hasMasked, size };
-}
-
-/** Undefined if these bytes have no secret. */
-export function maskedBytes(bytes: Buffer): Buffer | undefined {
-  const encoding = isUtf8(bytes) ? 'utf8' : 'latin1';
-  const text = bytes.toString(encoding);
-  const spans = secretSpans(text);
-  if (spans.length === 0) return undefined;
-  const mask = (secret: string): string =>
-    secret.replace(/.+/g, (line) => '*'.repeat(Buffer.byteLength(line, encoding)));
-  return Buffer.from(replaceSpans(text, spans, mask), encoding);
 }

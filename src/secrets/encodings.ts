@@ -15,6 +15,21 @@ export function escapedForms(secret: string): string[] {
   ];
 }
 
+/** The secret in hexadecimal digits of either case. */
+export function hexForms(secret: string): string[] {
+  const hex = Buffer.from(secret).toString('hex');
+  return [hex, hex.toUpperCase()];
+}
+
+/** The secret as a list of bytes, as programs print a buffer, and with every character escaped. */
+export function byteForms(secret: string): string[] {
+  const pairs = hexForms(secret).map((hex) => hex.match(/../g) ?? []);
+  return [
+    ...pairs.flatMap((bytes) => ['', ' ', ':', ', 0x', '%', '\\x', '\\u00'].map((between) => bytes.join(between))),
+    ...[',', ', ', ' '].map((between) => Buffer.from(secret).join(between)),
+  ];
+}
+
 /** The secret in both alphabets of Base64, alone and as part of a longer text such as `user:password`. */
 export function base64Forms(secret: string): string[] {
   const bytes = Buffer.from(secret);

@@ -1,10 +1,13 @@
 /** The filter through which everything passes that faultline prints or stores. */
+import { isUtf8 } from 'node:buffer';
 import { isClientOp, type Op } from '../history/op.js';
 import { FIELD_HINT, isSecretLeaf } from './fields.js';
 import { knownSecrets } from './known.js';
+import { SHORTEST_LITERAL } from './literals.js';
 import { mapData, mapStrings, type Leaf } from './map-data.js';
+import { isOrdinary } from './names.js';
 import { STAND_IN } from './password-list.js';
-import { HIDDEN, LONG_PASSWORD, replaceSpans } from './passwords.js';
+import { HIDDEN, replaceSpans } from './passwords.js';
 import { evidentIn, isPasswordLabel } from './search.js';
 import type { Span } from './span.js';
 import { standInFor } from './stand-ins.js';
@@ -30,6 +33,15 @@ const WORD = /^[a-z]{1,14}$/;
 
 /** Where the secrets of a text are. */
 export function secretSpans(text: string): Span[] {
+  const wholes = wholeSpans(text);
+  return text.length < SHORTEST_LITERAL ? wholes : wholes.concat(knownSecrets().findPiecesIn(text));
+}
+
+/**
+ * For data that is filtered again when it is stored. A piece of a token may be an id that a test compares, and a token
+ * that becomes known later would no longer be found if a piece of it were hidden.
+ */
+function wholeSpans(text: string): Span[] {
   if (text.length < SHORTEST_SECRET) return [];
   if (!LABEL_HINT.test(text)) return certainSpans(text);
   const labeled = [...evidentIn(text), ...fieldsIn(text)];
@@ -45,6 +57,17 @@ function certainSpans(text: string): Span[] {
 export function hide(text: string): string {
   const filtered = knownSecrets().providerFilter?.(text) ?? text;
   return replaceSpans(filtered, secretSpans(filtered), () => HIDDEN);
+}
+
+/** Puts an asterisk in the place of each byte of a secret. Undefined if there is none. */
+export function maskedBytes(bytes: Buffer): Buffer | undefined {
+  const encoding = isUtf8(bytes) ? 'utf8' : 'latin1';
+  const text = bytes.toString(encoding);
+  const spans = secretSpans(text);
+  if (spans.length === 0) return undefined;
+  const mask = (secret: string): string =>
+    secret.replace(/.+/g, (line) => '*'.repeat(Buffer.byteLength(line, encoding)));
+  return Buffer.from(replaceSpans(text, spans, mask), encoding);
 }
 
 /** Hides the secrets in code or settings, which must still work. There, a label may be followed by an expression. */
@@ -86,7 +109,7 @@ export function hideInData(data: unknown): unknown {
  * checkers, so the name of a field does not count here.
  */
 export function hideInEvent(op: Op): Op {
-  const value = isClientOp(op) ? mapStrings(op.value, withStandIns, withStandIns) : hideInNote(op.value);
+  const value = isClientOp(op) ? mapStrings(op.value, hideInValue, hideInValue) : hideInNote(op.value);
   const key = typeof op.key === 'string' ? hideInName(op.key) : op.key;
   const error = mapStrings(op.error, (text, name) => (name === 'code' ? hideInName(text) : hide(text)));
   const requests = mapStrings(op.requests, hideInField);
@@ -94,14 +117,18 @@ export function hideInEvent(op: Op): Op {
   return { ...op, value, ...(key !== undefined && { key }), ...(error && { error }), ...(requests && { requests }) };
 }
 
+function hideInValue(text: string): string {
+  return replaceSpans(text, secretSpans(text), standInFor);
+}
+
 /** In the notes of nemeses and the runner, every single word is one of faultline's own. */
 function hideInNote(note: unknown): unknown {
   return mapStrings(note, (text, name, parent) => (WORD.test(text) ? text : hideInField(text, name, parent)));
 }
 
-/** Puts a stand-in in the place of each secret in a text. */
+/** Puts a stand-in in the place of each secret in a text that has yet to be judged. */
 export function withStandIns(text: string): string {
-  return replaceSpans(text, secretSpans(text), standInFor);
+  return replaceSpans(text, wholeSpans(text), standInFor);
 }
 
 /** Whether the whole value of a field is a secret. */
@@ -110,6 +137,6 @@ function isSecretValue(value: Leaf, name: string, parent: string): boolean {
   if (PLACEHOLDER.test(text)) return false;
   if (isSecretLeaf(text, name, parent)) return true;
   if (!knownSecrets().hasPassword(text)) return false;
-  if (typeof value === 'number') return text.length >= LONG_PASSWORD;
+  if (typeof value === 'number') return !isOrdinary(text);
   return isPasswordLabel(name);
 }

@@ -1,29 +1,30 @@
 /** The secrets that this process has met. Whatever reads one adds it here, and `hide.ts` keeps it out of all output. */
 import { unescape } from 'node:querystring';
-import { base64Forms, escapedForms } from './encodings.js';
+import { base64Forms, escapedForms, hexForms } from './encodings.js';
 import { FIELD_HINT, isNamingKey } from './fields.js';
 import { Literals } from './literals.js';
 import { isOrdinary } from './names.js';
+import { passwordFinder, type PasswordFinder } from './password-finder.js';
 import { STAND_IN } from './password-list.js';
-import { finderOf, HIDDEN, LONG_PASSWORD, namesOf, NO_PASSWORD, secretsOf, type Program } from './passwords.js';
+import { HIDDEN, namesOf, NO_PASSWORD, secretsOf, type Program } from './passwords.js';
+import { ROUND_ID, SHORTEST_TOKEN } from './possible-tokens.js';
+import { isMadeUp } from './random.js';
 import type { Span } from './span.js';
 import { namesSecretFile, secretInFile, tokensInVariable, unnamedSecretsIn } from './variables.js';
+import { findAcrossLines } from './wrapped.js';
 
-/** An application may issue tokens without end, so only this many of the latest are sure to be remembered. */
-const REMEMBERED_TOKENS = 20_000;
-/** A shorter token would be found in other data. */
-const SHORTEST_TOKEN = 8;
+/** A token's pieces of this length are found too. They overlap by half. */
+const TOKEN_PIECE = 12;
 /** These variables hold prose, scripts or faultline's own options, in which too much looks like a password. */
 const NOT_SETTINGS = /^(npm_(lifecycle|package)_|CI_(COMMIT|MERGE)_|BASH_FUNC_|SUDO_COMMAND$|FAULTLINE_OPTION$)/;
 /** Other variables are not searched, because that would slow the start of every command. */
-const VARIABLE_HINT = new RegExp(`${FIELD_HINT.source}|salt|pepper|psk|_user|_login|_pat=|eyJ|hook|[@ ]`, 'i');
+const VARIABLE_HINT = new RegExp(`${FIELD_HINT.source}|salt|pepper|psk|_user|_login|_pat=|pin=|eyJ|hook|[@ ]`, 'i');
 /** Verdicts, the steps of transactions, and words that code has in the place of a password. */
-const OWN_WORDS = 'invalid stuck INVALID UNKNOWN append insert wrong incorrect include same-origin'.split(' ');
+const OWN_WORDS =
+  'valid invalid stuck VALID INVALID UNKNOWN append insert wrong correct incorrect include same-origin'.split(' ');
 
 /** The limits of the texts that are remembered as having no secret. */
 const CLEAN_TEXTS = { count: 1000, length: 40 };
-
-type Finder = (text: string) => Span[];
 
 class KnownSecrets {
   /** The `redact` of a plug-in's provider, which hides its passwords without naming them. */
@@ -32,16 +33,25 @@ class KnownSecrets {
   readonly #names = new Set(OWN_WORDS);
   readonly #variables = new Map<string, string>();
   /** Made again after a password or a name has been added. */
-  #findPasswords: Finder | undefined;
-  #tokens = new Literals();
-  #olderTokens = new Literals();
-  #tokenCount = 0;
+  #finder: PasswordFinder | undefined;
+  readonly #tokens = new Literals();
+  readonly #tokenPieces = new Literals();
+  readonly #listeners = new Set<(passwords: readonly string[]) => void>();
   /** Texts that have none of the secrets so far. The keys and the error codes of a run recur in event after event. */
   readonly #clean = new Set<string>();
 
-  /** Adds passwords from a configuration. One that is a number or a common word is found only after a label. */
+  /** Adds passwords from a configuration. One that is a small number or a common word is found only after a label. */
   addPasswords(passwords: readonly string[]): void {
-    this.#extend(this.#passwords, passwords.filter(isReal));
+    const added = passwords.filter((password) => isReal(password) && !this.#passwords.has(password));
+    if (added.length === 0) return;
+    this.#extend(this.#passwords, added);
+    for (const listener of this.#listeners) listener(added);
+  }
+
+  /** Tells `listener` of the passwords that are added from now on. */
+  onPasswords(listener: (passwords: readonly string[]) => void): Disposable {
+    this.#listeners.add(listener);
+    return { [Symbol.dispose]: () => void this.#listeners.delete(listener) };
   }
 
   /** Adds names and paths that output must keep. A password that is part of one is treated like a common word. */
@@ -76,12 +86,10 @@ class KnownSecrets {
     if (token.length < SHORTEST_TOKEN || this.#tokens.has(token) || this.#names.has(token)) return;
     if (isOrdinary(token) || !isReal(token)) return;
     this.#clean.clear();
-    if (++this.#tokenCount % REMEMBERED_TOKENS === 0) {
-      this.#olderTokens = this.#tokens;
-      this.#tokens = new Literals();
-    }
     for (const plain of new Set([token, unescape(token)]))
-      for (const form of [...escapedForms(plain), ...base64Forms(plain)]) this.#tokens.add(form);
+      for (const form of new Set([...escapedForms(plain), ...base64Forms(plain), ...hexForms(plain)]))
+        this.#tokens.add(form);
+    for (const piece of piecesOf(token)) this.#tokenPieces.add(piece);
   }
 
   hasPassword(text: string): boolean {
@@ -91,10 +99,18 @@ class KnownSecrets {
   findIn(text: string): Span[] {
     const isShort = text.length <= CLEAN_TEXTS.length;
     if (isShort && this.#clean.has(text)) return [];
-    this.#findPasswords ??= passwordFinder([...this.#passwords], [...this.#names]);
-    const spans = [...this.#findPasswords(text), ...this.#tokens.findIn(text), ...this.#olderTokens.findIn(text)];
+    const spans = this.#passwordFinder().wholesIn(text).concat(tokensIn(text, this.#tokens));
     if (isShort && spans.length === 0) this.#rememberClean(text);
     return spans;
+  }
+
+  /** Finds what is left of secrets that were cut. */
+  findPiecesIn(text: string): Span[] {
+    return this.#passwordFinder().piecesIn(text).concat(tokensIn(text, this.#tokenPieces));
+  }
+
+  #passwordFinder(): PasswordFinder {
+    return (this.#finder ??= passwordFinder([...this.#passwords], [...this.#names]));
   }
 
   #rememberClean(text: string): void {
@@ -106,9 +122,23 @@ class KnownSecrets {
     const before = set.size;
     for (const item of items) set.add(item);
     if (set.size === before) return;
-    this.#findPasswords = undefined;
+    this.#finder = undefined;
     this.#clean.clear();
   }
+}
+
+function tokensIn(text: string, tokens: Literals): Span[] {
+  return tokens.isEmpty ? [] : findAcrossLines(text, (joined) => tokens.findIn(joined));
+}
+
+/** A test may make a password from the id of its round, and a finding cannot be followed without that id. */
+function piecesOf(token: string): string[] {
+  const step = TOKEN_PIECE / 2;
+  return token.split(ROUND_ID).flatMap((part) => {
+    const last = part.length - TOKEN_PIECE;
+    const starts = Array.from({ length: Math.ceil(last / step) + 1 }, (_, i) => Math.min(i * step, last));
+    return last < 0 ? [] : starts.map((at) => part.slice(at, at + TOKEN_PIECE)).filter(isMadeUp);
+  });
 }
 
 function withoutNamingKeys(program: Program): Program {
@@ -119,18 +149,6 @@ function withoutNamingKeys(program: Program): Program {
 /** A stored run or a bundle has only placeholders. */
 function isReal(secret: string): boolean {
   return !NO_PASSWORD.test(secret) && !secret.startsWith(HIDDEN) && !secret.includes(STAND_IN);
-}
-
-function passwordFinder(passwords: readonly string[], names: readonly string[]): Finder {
-  const plain = [...new Set(passwords.flatMap((password) => [password.trim(), unescape(password.trim())]))];
-  const inNames = plain.filter((password) => names.some((name) => name.includes(password)));
-  const findEscaped = finderOf(passwords, inNames);
-  const isDistinct = (password: string): boolean =>
-    password.length >= LONG_PASSWORD && /\D/.test(password) && !isOrdinary(password) && !inNames.includes(password);
-  const literals = new Literals();
-  for (const form of [...plain.flatMap(base64Forms), ...plain.filter(isDistinct).flatMap(escapedForms)])
-    literals.add(form);
-  return (text) => [...findEscaped(text), ...literals.findIn(text)];
 }
 
 let known: KnownSecrets | undefined;

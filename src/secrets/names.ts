@@ -48,7 +48,14 @@ const COMMON = words(`access account admin administrator alpine application auth
 
 /** Whether a password is so ordinary that hiding it everywhere would garble a text, and thereby give it away. */
 export function isOrdinary(password: string): boolean {
-  return /^(.{1,3}|[a-z]{4}|\d{1,8})$/i.test(password) || COMMON.test(password.toLowerCase());
+  if (/^\d{6,8}$/.test(password)) return isUsualNumber(password);
+  return /^(.{1,3}|[a-z]{4}|\d{1,5})$/i.test(password) || COMMON.test(password.toLowerCase());
+}
+
+/** Such as 123456, 111111, 500000 and 1048576. */
+function isUsualNumber(digits: string): boolean {
+  const isRow = '01234567890 9876543210'.includes(digits);
+  return isRow || /^(\d{1,3})\1+$|0000$/.test(digits) || Number.isInteger(Math.log2(Number(digits)));
 }
 
 /** The words of a name in capitals: `API` and `KEY` for `apiKey`. */

@@ -13,6 +13,8 @@ export const LONG_PASSWORD = 9;
 const PIECES = /.{1,400}(?:.{1,100}$)?/g;
 /** A word may also begin after -p, or after an escape such as \n, %3A or that of a color. */
 const WORD_START = String.raw`(?<=^|\W|-p|\\[nrt]|%[\dA-F]{2}|\[[\d;]{1,12}m)`;
+/** A number may touch letters, but is no fraction. */
+const AROUND_NUMBER = [String.raw`(?:${WORD_START}|(?<!\d))(?<!\d\.)`, String.raw`(?!\d)`] as const;
 /** One character of an escaped quote or backslash. */
 const QUOTE = String.raw`(?:["'\\]|%2[27]|%5[Cc]|(?<=\\)(?:u00|x)2[27]|&(?:quot|apos|#3[49]|#x2[27]);)`;
 const NAME_VARIABLE = /(^|_|PG)(USER|USERNAME|DB|DATABASE|DBNAME|NAME|HOST|HOSTNAME|VHOST|SCOPE)$/i;
@@ -26,7 +28,7 @@ export interface Program {
 
 /**
  * Returns a function that hides the passwords in these programs' environments and commands, and those in `more`. A
- * number, a common word or the name of a user, database or program is hidden only where it stands as a password.
+ * small number, a common word or the name of a user, database or program is hidden only where it stands as a password.
  */
 export function redactor(programs: readonly Program[], more: readonly string[] = []): (text: string) => string {
   const find = finderOf([...programs.flatMap(secretsOf), ...more], programs.flatMap(namesOf));
@@ -45,8 +47,7 @@ export function finderOf(passwords: readonly string[], knownNames: readonly stri
   const known = [...new Set(secrets)].map((secret) => {
     const isEverywhere = !isOrdinary(secret) && !names.has(secret);
     const isWord = !isEverywhere || secret.length < LONG_PASSWORD || /^\d+$/.test(secret);
-    const before = /^\w/.test(secret) ? WORD_START : '';
-    const after = /\w$/.test(secret) ? '(?!\\w)' : '';
+    const [before, after] = isEverywhere && /^\d+$/.test(secret) ? AROUND_NUMBER : aroundWord(secret);
     const pattern = new RegExp(isWord ? before + formsOf(secret) + after : formsOf(secret), 'g');
     // No escaping changes letters and digits, and a search for them is much cheaper than the pattern.
     const [anchor = ''] = secret.split(/[^A-Za-z\d]+/).sort((a, b) => b.length - a.length);
@@ -62,6 +63,10 @@ export function finderOf(passwords: readonly string[], knownNames: readonly stri
     }
     return spans;
   };
+}
+
+function aroundWord(secret: string): readonly [before: string, after: string] {
+  return [/^\w/.test(secret) ? WORD_START : '', /\w$/.test(secret) ? '(?!\\w)' : ''];
 }
 
 /** A pattern for a text, however its punctuation is escaped: as in URLs, JSON, SQL, HTML or a shell. */
@@ -100,7 +105,7 @@ export function replaceSpans(text: string, spans: Span[], replace: (secret: stri
   return result + text.slice(done);
 }
 
-function merged(spans: Span[]): readonly Span[] {
+export function merged(spans: Span[]): Span[] {
   const all: [number, number][] = [];
   for (const [start, end] of spans.sort(([a], [b]) => a - b)) {
     const last = all.at(-1);

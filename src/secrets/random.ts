@@ -59,6 +59,12 @@ function isRandom(text: string): boolean {
   return pieces.some((piece) => HEX.test(piece) || breaksIn(piece) >= 0.2);
 }
 
+/** Whether a short text is more than words and a number, as `s3cr3t` is, but neither `postgres17` nor `createdAt`. */
+export function isMadeUp(text: string): boolean {
+  const breaks = text.match(BREAK)?.length ?? 0;
+  return breaks >= 2 && (/\d/.test(text) || wordsIn(text) < 0.65);
+}
+
 /** Names in camel case change often too, but they consist of words. */
 function isJumbled(text: string): boolean {
   const breaks = breaksIn(text);

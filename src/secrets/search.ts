@@ -57,6 +57,9 @@ const PREFIX_BEFORE = new RegExp(
   String.raw`(?<=(?:${PREFIXES}|\bAUTH"? \S{1,80} |'AUTH', with args beginning with: |://(?=[^\s/@]{1,512}@))\\?["']?)`,
   'y',
 );
+/** A number that follows in the same line as a word about logins, and is neither a port nor part of a date or time. */
+const PIN_HERE =
+  /(?=\d{4,8}(?![:.-]?\d))(?<![\w\]][:.-]|port )(?<=\b(?:pin|pass|pwd|secret|auth|log ?in|credential).{0,60})/iy;
 
 export function evidentIn(text: string): Span[] {
   // A search is much cheaper than `matchAll`, which copies its pattern.
@@ -102,7 +105,7 @@ export function standsAsPassword(text: string, position: number): boolean {
   const [, name = '', separator = ''] = matchAt(NAME_BEFORE, text, position) ?? [];
   if (isPasswordLabel(name) && (/[:=]/.test(separator) || /^-|pass|pwd|secret|auth/i.test(name)))
     return !separator.includes(',') || name.startsWith('-') || name === 'AUTH';
-  return matchAt(PREFIX_BEFORE, text, position) !== null;
+  return [PREFIX_BEFORE, PIN_HERE].some((pattern) => matchAt(pattern, text, position) !== null);
 }
 
 function matchAt(sticky: RegExp, text: string, position: number): RegExpExecArray | null {

@@ -13,7 +13,7 @@ const KEY_IN_URL = /(?<=:\/\/)[\w-]{16,512}(?=@)/g;
 const LOGIN = /^[\w.@-]+:(.+)/;
 
 export function tokensInVariable(name: string, value: string): string[] {
-  if (isSecretField(name, value)) return [value];
+  if (isSecretField(name, value) || (/(^|_)PIN$/.test(name) && /^\d{4,}$/.test(value))) return [value];
   const password = /_(USER|LOGIN)$/.test(name) ? LOGIN.exec(value)?.[1] : undefined;
   if (password !== undefined) return [password];
   return [...tokensIn(value).map((span) => value.slice(...span)), ...(value.match(KEY_IN_URL) ?? [])];

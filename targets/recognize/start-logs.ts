@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { logFilesOf, serviceLogsOf } from '../../runner/store/node-logs.js';
-import { maskedBytes } from '../../runner/store/publish-logs.js';
+import { maskedBytes } from '../../src/secrets/hide.js';
 
 /** The start that reads a database's settings has no results folder, so its logs travel with its error. */
 const logs = new WeakMap<object, ReadonlyMap<string, Buffer>>();
