@@ -40,9 +40,12 @@ export async function readHistory(
   return { ops, torn: reader.torn, renumbered: reader.renumbered };
 }
 
-/** The events that `readHistory` gives for a file, in batches, to bound memory. */
-export function historyBatches(path: string): AsyncGenerator<readonly Op[]> {
-  return new OpReader(path).batches(plainText(chunksOf(path, path), path));
+/** The events that `readHistory` gives for a file, in batches, to bound memory. `revise` changes its text first. */
+export function historyBatches(
+  path: string,
+  revise = (text: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> => text,
+): AsyncGenerator<readonly Op[]> {
+  return new OpReader(path).batches(revise(plainText(chunksOf(path, path), path)));
 }
 
 /** Like `readHistory`, but takes `plainText` and yields batches, to bound memory. Calls `onTorn` at the end. */

@@ -51,7 +51,7 @@ import {
   summaryOptions,
   type FinishedRun,
 } from './report.js';
-import { EventFilter, hideLateSecrets, hideLateTokens } from './run-secrets.js';
+import { EventFilter, hideLateSecrets, keepLogFiltered, withoutPossibleTokens } from './run-secrets.js';
 import type { Target } from './target.js';
 
 /*
@@ -150,7 +150,8 @@ export async function runAndStore(
   });
   const isVirtual = parts.provider.virtual !== undefined;
   const mayKeep = plan.keepRunning === true && keepIf !== undefined && !isVirtual;
-  const filter = new EventFilter();
+  const filter = new EventFilter({ mayLearnLate: revealsSecrets });
+  using _filtering = keepLogFiltered(folder);
   const recording = { target, plan, folder, files, filter, disk, logLine, leftovers, isVirtual, mayKeep };
 
   let history: History;
@@ -167,8 +168,8 @@ export async function runAndStore(
     const outcome = { ...recorded.outcome, runId, durationMs, ...logs };
     const judged = await unlessStalled(() => judgeRun(target, plan, history, outcome, limits));
     const wereLogsMasked = await files.publishLogs(context);
-    const hadLateTokens = revealsSecrets && (await hideLateTokens(folder));
-    const sawSecrets = filter.hasHidden || hadLateTokens || (wereLogsMasked && plan.logPatterns !== undefined);
+    await filter.settle(folder.path(FILES.history));
+    const sawSecrets = filter.hasHidden || (wereLogsMasked && plan.logPatterns !== undefined);
     results = { ...hideInRecord(files.withStoredPaths(judged)), ...(sawSecrets && { sawSecrets }) };
     await disk.confirmResults(results, () => readLogs(folder));
     finish(results);
@@ -179,7 +180,7 @@ export async function runAndStore(
     await files.publishLogs(context);
     files.close({ keepsData: true }, context);
     // The history may be missing, or the disk full. The original error says more.
-    if (revealsSecrets) await hideLateTokens(folder).catch(() => undefined);
+    await filter.settle(folder.path(FILES.history)).catch(() => undefined);
     const error = files.withStoredPathsInError(blamed);
     warn(context, leftovers);
     const wasInterrupted = context.signal.aborted && diskError(error) === undefined;
@@ -219,7 +220,7 @@ export async function runAndStore(
 
 /** The checkers see what really happened, so that hiding secrets cannot change the verdict. */
 async function originalHistory(folder: RunFolder, plan: StoredPlan, filter: EventFilter): Promise<History> {
-  const revise = filter.hasHidden ? filter.restore.bind(filter) : undefined;
+  const revise = filter.hasChanged ? filter.restore.bind(filter) : undefined;
   return (await readRunHistory(folder.path(FILES.history), plan, { revise })).history;
 }
 
@@ -304,8 +305,9 @@ function createRun(
   const controller = { version: version(), started: started.toISOString(), controllerPid: process.pid };
   const labels = defined({ batch, revision, entry, expected, links: plan.links, linksNote: plan.linksNote });
   const facts = { ...controller, argv: [...argv], ...labels, ...setup, privateDir: files.dir };
-  const run = hideInRecord<StoredRun>({ format: 1, id, ...facts });
-  folder.writeJson(FILES.run, run);
+  const original: StoredRun = { format: 1, id, ...facts };
+  const run = hideInRecord(original);
+  folder.writeJson(FILES.run, revealsSecrets === true ? withoutPossibleTokens(run) : run);
   folder.writeJson(FILES.plan, publicPlan(plan));
 
   const dir = relative(resolve(root), folder.dir);
@@ -316,7 +318,7 @@ function createRun(
     options.onRow?.(row);
   };
   const finish = (results: StoredResults): void => {
-    if (revealsSecrets === true) hideLateSecrets(folder, run, plan);
+    if (revealsSecrets === true) hideLateSecrets(folder, original, plan);
     folder.writeJson(FILES.results, results);
     index(runRow(dir, plan, run, results));
   };
@@ -324,7 +326,7 @@ function createRun(
     index(crashedRow(runRow(dir, plan, run, undefined), hide(message)));
     try {
       log(CRASH_MARK + message);
-      if (revealsSecrets === true) hideLateSecrets(folder, run, plan);
+      if (revealsSecrets === true) hideLateSecrets(folder, original, plan);
     } catch {
       // The disk may be full. The caller reports the original error.
     }

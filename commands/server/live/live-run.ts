@@ -19,6 +19,7 @@ export class LiveRun {
   readonly #tail: Tail;
   /** Successful operations by second since the load began. */
   readonly #ok = new Map<number, number>();
+  #index = 0;
   #reading: Promise<void> | undefined;
 
   /** `dir` is the run's folder. */
@@ -65,7 +66,9 @@ export class LiveRun {
 
   #take(line: string): void {
     const op = skimEvent(line);
-    if (op === undefined) return;
+    // When the history of an application is stored again at the end, its lines move.
+    if (op === undefined || op.index < this.#index) return;
+    this.#index = op.index;
     this.tracker.add(op);
     if (op.type !== 'ok' || typeof op.process !== 'number') return;
     const second = Math.floor(this.tracker.seconds);
