@@ -65,7 +65,7 @@ export { isTrialKey } from './plugin/trial-key.js';
 export { EVENTUAL } from './plugin/workload.js';
 export * from './text.js';
 export { pollerFor } from './control/http-polls.js';
-export { learnSecretsOfCommands } from './control/command-secrets.js';
+export { learnSecretsOfCommands, learnSecretsOfProgram } from './control/command-secrets.js';
 export { hide } from './secrets/hide.js';
 export { knownSecrets } from './secrets/known.js';
 export { isOrdinary, isSecretFileName, isSecretName } from './secrets/names.js';

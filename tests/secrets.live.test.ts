@@ -4,7 +4,7 @@ import { appendFileSync, cpSync, lstatSync, mkdirSync, readdirSync, readFileSync
 import { dirname, join } from 'node:path';
 import { inflateSync } from 'node:zlib';
 import { execa } from 'execa';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { unzip } from '../commands/server/testing/unzip.js';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { imageVariables } from '../clusters/docker/testing/stand-in.js';
@@ -233,6 +233,62 @@ describe('no output has a secret', () => {
     const again = await expectExit(EXIT.usage, 'replay out/latest', { ...VARIABLES, FAULTLINE_OPTION: options });
     expect(again).toContain('no faults to replay');
     expect(read('out/latest/runner.log')).toContain('starting with *** ***');
+    expect(leaks()).toEqual([]);
+  });
+
+  it('with an adapter that makes up, loads and prints passwords by itself', async () => {
+    const adapter = `import { execFileSync, spawn } from 'node:child_process';
+      import { once } from 'node:events';
+      import { readFileSync, writeFileSync, writeSync } from 'node:fs';
+      import { resolve } from 'node:path';
+      import { parseEnv } from 'node:util';
+      const madeUp = (place) => ['Plan', 'ted-', place, '-7f3a9'].join('');
+      const loaded = [parseEnv(readFileSync('.env', 'utf8')).DB_PWD, readFileSync(resolve('db-password'), 'utf8')];
+      const data = new Map();
+      export async function install(node, { log }) {
+        log('made up ' + madeUp('flag'));
+        writeFileSync(node.logDir + '/store.conf', 'requirepass ' + madeUp('settings'));
+        execFileSync('echo', ['waited for', ...loaded], { stdio: 'inherit' });
+        await once(spawn('echo', ['started with', ...loaded], { stdio: ['ignore', process.stderr, 2] }), 'close');
+        writeSync(1, 'wrote ' + loaded.join(' ') + '\\n');
+      }
+      export function start(node) {
+        const { host, port } = node.listen('client');
+        const secrets = ['--password', madeUp('flag'), madeUp('settings'), ...loaded];
+        return [process.execPath, resolve('server.mjs'), host, String(port), ...secrets];
+      }
+      export const connect = ({ host, port }) => fetch('http://' + host + ':' + port).then(() => data);
+      export const write = (_, key, value) => void data.set(key, value);
+      export const read = (_, key) => data.get(key) ?? null;`;
+    const files = {
+      'adapter.mjs': adapter,
+      'server.mjs': readFileSync(SERVER, 'utf8'),
+      '.env': `DB_PWD=${planted('dotenv')}`,
+      'db-password': planted('file'),
+    };
+    const { expectExit, leaks } = project('self-made', files);
+    const printed = await expectExit(
+      EXIT.valid,
+      `test --plugin adapter.mjs --nodes 1 --nemesis none --time 1s ${STORE}`,
+    );
+    expect(printed).toMatch(/waited for \*{3} \*{3}\nstarted with \*{3} \*{3}\nwrote \*+ \*+\n/);
+    expect(leaks()).toEqual([]);
+  });
+
+  it('in a run that is killed before a token is used', async () => {
+    const app = `export const tests = { stock: {
+      actions: { buy: (api, id) => api.post('/' + id) },
+      read: (api, id) => api.get('/' + id).then(() => ({ sold: 0, ticket: ['Plan', 'ted7f3a9'].join('') })),
+      always: (product) => product.sold === 0,
+    } };`;
+    const { cwd, expectExit, leaks, read } = project('killed', { 'app.mjs': app });
+    const command = `test --at ${at} --app app.mjs --time 60s ${STORE}`.split(' ');
+    const running = execa(process.execPath, [BIN, ...command], { cwd, reject: false });
+    onTestFinished(() => void running.kill());
+    await expect.poll(() => read('out/latest/history.ndjson')).toContain('"ticket"');
+    running.kill('SIGKILL');
+    await running;
+    expect(await expectExit(EXIT.unknown, 'check out/latest')).toContain('interrupted');
     expect(leaks()).toEqual([]);
   });
 

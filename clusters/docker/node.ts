@@ -10,6 +10,7 @@ import {
   type Node,
   type ProgramSpec,
 } from '../../src/index.js';
+import { learnSecretsOfProgram } from '../../src/internal.js';
 import { GATE_AT, throughGate } from '../shared/power/boot-gate.js';
 import { noPort } from '../shared/programs/node-errors.js';
 import { EngineNode, type EngineNodeSpec } from './engine-node.js';
@@ -122,6 +123,7 @@ export class DockerNode extends EngineNode implements Node, AsyncDisposable {
   }
 
   async start(spec: ProgramSpec): Promise<void> {
+    learnSecretsOfProgram(spec);
     await this.turns.take(async () => {
       if ((await this.program?.isOver()) === false)
         throw new FaultlineError('already-running', `${this.name} is already running a program`);

@@ -15,6 +15,7 @@ import {
   type ProgramSpec,
   type ProgramState,
 } from '../../src/index.js';
+import { learnSecretsOfProgram } from '../../src/internal.js';
 import { remoteFiles } from '../shared/disks/remote-files.js';
 import { noPort } from '../shared/programs/node-errors.js';
 import { download, upload } from './access/files.js';
@@ -105,6 +106,7 @@ export class SshNode implements Node {
   }
 
   async start(spec: ProgramSpec): Promise<void> {
+    learnSecretsOfProgram(spec);
     this.#spec.lost.throwIfAborted();
     await this.#spec.keeper.start({ program: spec }).catch((error: unknown) => {
       throw this.#withRemedy(error);

@@ -2,6 +2,7 @@ import { createRequire, registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { learnSecretsOfModule } from '../shared/code-secrets.js';
+import { watchModuleIo } from '../shared/module-io.js';
 import { moduleHooks } from './module-hooks.js';
 import { watchThread } from '../shared/stalls/thread-watch.js';
 
@@ -27,6 +28,7 @@ export async function importScript(path: string, instance = 0): Promise<Readonly
 async function importFile(path: string, query: string): Promise<Readonly<Record<string, unknown>>> {
   watchThread();
   readOthersModules();
+  watchModuleIo();
   learnSecretsOfModule(path);
   try {
     return (await import(/* @vite-ignore */ pathToFileURL(path).href + query)) as Readonly<Record<string, unknown>>;

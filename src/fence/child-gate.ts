@@ -1,10 +1,11 @@
 /** Changes the command of each program that this thread starts, and the options of each thread. */
-import childProcess, { ChildProcess, type SpawnSyncOptions } from 'node:child_process';
+import childProcess, { ChildProcess, type SpawnSyncOptions, type StdioOptions } from 'node:child_process';
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { delimiter, resolve } from 'node:path';
 import workerThreads, { type WorkerOptions } from 'node:worker_threads';
-import type { Hook } from './callers.js';
+import { passOnOutput, relayed, sharesOutput } from '../secrets/child-output.js';
+import { callerOf, type Hook } from './callers.js';
 import type { Argv } from './kernel-fence.js';
 
 /** A method returns undefined to leave its child alone. Each may throw. */
@@ -23,15 +24,23 @@ interface SpawnOptions {
   readonly args: readonly string[];
   readonly cwd?: string | URL;
   readonly envPairs?: readonly string[];
+  readonly stdio?: StdioOptions;
 }
 
 type BlockingCall = (file: string, args: readonly string[], options: SpawnSyncOptions) => unknown;
 
 const DEFAULT_PATH = '/usr/bin:/bin';
 
-export function gateChildren(gate: ChildGate): void {
-  gateSpawn(gate);
-  gateBlockingCalls(gate);
+let gate: ChildGate = { program: () => undefined, blockingProgram: () => undefined, thread: () => undefined };
+let isInstalled = false;
+
+/** Even without a gate, the output of the programs that users' modules start is filtered from now on. */
+export function gateChildren(given = gate): void {
+  gate = given;
+  if (isInstalled) return;
+  isInstalled = true;
+  gateSpawn();
+  gateBlockingCalls();
   const Worker = new Proxy(workerThreads.Worker, {
     construct: function hook(target, [script, options = {}]: [string, WorkerOptions?], newTarget): object {
       const first = gate.thread(hook);
@@ -50,10 +59,12 @@ export function canStart(file: string, cwd: string | URL = '.', path = process.e
   return existsSync(cwd || '.') && folders.some((folder) => isExecutable(resolve(cwd, folder, file)));
 }
 
-function gateSpawn(gate: ChildGate): void {
+function gateSpawn(): void {
   const prototype = ChildProcess.prototype as unknown as { spawn: (this: ChildProcess, options: SpawnOptions) => void };
   const { spawn } = prototype;
-  prototype.spawn = function hook(options) {
+  prototype.spawn = function hook(given) {
+    const options = withFilteredOutput(given, hook);
+    if (options !== given) this.once('exit', passOnOutput);
     const { file, args, cwd, envPairs } = options;
     const words = gate.program(file, hook);
     const path = envPairs?.find((pair) => pair.startsWith('PATH='))?.slice('PATH='.length) ?? DEFAULT_PATH;
@@ -62,10 +73,12 @@ function gateSpawn(gate: ChildGate): void {
   };
 }
 
-function gateBlockingCalls(gate: ChildGate): void {
+function gateBlockingCalls(): void {
   const { spawnSync, execFileSync, execSync } = childProcess;
   const gated = (original: Hook, call: BlockingCall, isLine = false) =>
-    function hook(file: string, ...rest: unknown[]): unknown {
+    function hook(file: string, ...given: unknown[]): unknown {
+      const rest = given.map((one) => (one instanceof Object ? withFilteredOutput(one, hook) : one));
+      using _output = { [Symbol.dispose]: passOnOutput };
       using fence = gate.blockingProgram(file, hook);
       const args = Array.isArray(rest[0]) ? (rest[0] as string[]) : [];
       const options: SpawnSyncOptions = rest.find((one) => one instanceof Object && !Array.isArray(one)) ?? {};
@@ -83,6 +96,12 @@ function gateBlockingCalls(gate: ChildGate): void {
     execFileSync: gated(execFileSync, execFileSync),
     execSync: gated(execSync, execFileSync, true),
   });
+}
+
+function withFilteredOutput<Options extends { readonly stdio?: StdioOptions }>(options: Options, hook: Hook): Options {
+  return sharesOutput(options.stdio) && callerOf(hook) !== 'own'
+    ? { ...options, stdio: relayed(options.stdio) }
+    : options;
 }
 
 function isExecutable(path: string): boolean {

@@ -17,6 +17,7 @@ import {
   type UnexpectedExit,
   type WriteCache,
 } from '../../../src/index.js';
+import { learnSecretsOfProgram } from '../../../src/internal.js';
 import { Turns } from '../async.js';
 import { emptyFolder } from '../disks/files.js';
 import { forgetFaketime, NodeClock } from '../clocks/node-clock.js';
@@ -189,6 +190,7 @@ export class ProcessNode implements Node, AsyncDisposable {
   }
 
   async start(spec: ProgramSpec, options: { readonly mayEnd?: boolean } = {}): Promise<void> {
+    learnSecretsOfProgram(spec);
     await this.#turns.take(async () => {
       if (await this.#running())
         throw new FaultlineError('already-running', `${this.name} is already running a program`);

@@ -1,5 +1,6 @@
 import { EXIT } from '../../../src/errors.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
+import { knownSecrets } from '../../../src/secrets/known.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
 import { usePlugins } from '../../registry/registered.js';
 import { filterWrites } from '../../shared/hidden-output.js';
@@ -30,12 +31,14 @@ export function serveTasks(tasks: readonly ControllerTask[], openTarget: (plan: 
   };
   const perform = async ({ task: name, input, plugins }: Exclude<ToController, { abort: unknown }>) => {
     learnSecretsOfPlan(input.plan);
+    // The command filters the history and the logs.
+    using _telling = knownSecrets().onPasswords((value) => send({ type: 'passwords', value }));
     await usePlugins(plugins);
     const target = await openTarget(input.plan);
     const task = tasks.find((each) => each.name === name);
     if (task === undefined) throw new Error(`the controller has no task "${name}"`);
     cleanUpMs = task.cleanUpMs;
-    return task.run(target, input, (value) => send({ type: 'message', value }), abort.signal);
+    return await task.run(target, input, (value) => send({ type: 'message', value }), abort.signal);
   };
   const obey = async (order: ToController): Promise<void> => {
     if ('abort' in order) return abort.abort(unpackError(order.abort));

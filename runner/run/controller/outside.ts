@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline';
 import type { Launch } from '../../../src/control/namespaces.js';
 import { FaultlineError } from '../../../src/errors.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
+import { knownSecrets } from '../../../src/secrets/known.js';
 import { pluginsInUse } from '../../registry/registered.js';
 import { packageFolder } from '../../shared/package-folder.js';
 import type { Target } from '../target.js';
@@ -62,6 +63,7 @@ export async function runInController<Input extends TaskInput, Message, Result>(
   let end: { readonly result: Result } | { readonly error: unknown } | undefined;
   const handle = (message: FromController): void => {
     if (message.type === 'message') receive(message.value as Message);
+    if (message.type === 'passwords') knownSecrets().addPasswords(message.value);
     if (message.type === 'result') end = { result: message.value as Result };
     if (message.type === 'error') end = { error: unpackError(message.value) };
     if (end !== undefined) setTimeout(() => child.kill('SIGKILL'), EXIT_MS).unref();

@@ -32,6 +32,7 @@ export type ToController =
 
 export type FromController =
   | { readonly type: 'message' | 'result'; readonly value: unknown }
+  | { readonly type: 'passwords'; readonly value: readonly string[] }
   | { readonly type: 'error' | 'unhandled'; readonly value: PlainError };
 
 export interface PlainError {
