@@ -18,6 +18,7 @@ import { helperIdentity } from './labels.js';
 import { ProgramContainer } from './program/container.js';
 import { EXEC_TIMEOUT_MS, execIn } from './program/exec.js';
 import { download, readText } from './program/files.js';
+import { OwnLimit } from './program/own-limit.js';
 import { createOneOff } from './program/one-off.js';
 import { argvOf, environmentOf } from './secrets.js';
 
@@ -28,6 +29,8 @@ export interface ContainerNodeSpec extends Omit<EngineNodeSpec, 'memoryBytes' | 
   /** The running container. */
   readonly info: Docker.ContainerInspectInfo;
   readonly instance: Instance;
+  /** The memory of the engine's machine. */
+  readonly engineBytes: number;
   readonly hosts: LiveInstance['hosts'];
   /** Where clients reach the node now. */
   readonly endpoint: () => Endpoint;
@@ -48,6 +51,7 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
   protected override readonly program: ProgramContainer;
   readonly #spec: ContainerNodeSpec;
   readonly #container: Docker.Container;
+  readonly #limit: OwnLimit;
   #released = false;
 
   private constructor(name: string, index: number, spec: ContainerNodeSpec) {
@@ -60,6 +64,7 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
     });
     this.#spec = spec;
     this.#container = docker.getContainer(info.Id);
+    this.#limit = new OwnLimit(info.HostConfig.Memory ?? 0, spec.engineBytes, clock);
     this.dataDir = info.Mounts.find(({ RW }) => RW)?.Destination ?? '/';
     this.instance = {
       ...instanceOf(spec.instance),
@@ -97,12 +102,16 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
     });
   }
 
+  noteOutOfMemory(): void {
+    this.program.noteOutOfMemory();
+  }
+
   endpoint(): Endpoint {
     return this.#spec.endpoint();
   }
 
   async exec(...[argv, options]: Parameters<Node['exec']>): Promise<ExecResult> {
-    return execIn(this.#container, { timeoutMs: EXEC_TIMEOUT_MS, ...options, argv });
+    return this.#limit.sharedWith(() => execIn(this.#container, { timeoutMs: EXEC_TIMEOUT_MS, ...options, argv }));
   }
 
   async download(remotePath: string, localPath: string): Promise<void> {
@@ -145,6 +154,10 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
     } finally {
       await Promise.all([this.program.release(), this.programClocks.close()]);
     }
+  }
+
+  protected override answersForMemory(): boolean {
+    return this.#limit.explainsKill();
   }
 
   /** A process loses its skew when it executes another program, as entry point scripts do some time after a start. */

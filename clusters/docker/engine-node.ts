@@ -207,10 +207,16 @@ export abstract class EngineNode {
           code,
           signal,
           tail: outOfMemory ? `${tail}\n(killed by the kernel: out of memory)` : explain(tail),
+          ...(outOfMemory && !this.#starved && this.answersForMemory() && { exceededMemory: true }),
         }),
       afterEnd: this.#spec.afterEnd,
       onLost: (why) => this.#spec.log(`${this.name}: lost track of its program: ${why}`),
     };
+  }
+
+  /** Whether the program itself is to blame if the kernel has just killed it for lack of memory. */
+  protected answersForMemory(): boolean {
+    return false;
   }
 
   protected async launch(mayEnd: boolean): Promise<void> {

@@ -4,7 +4,7 @@ import { MEBIBYTE } from '../../src/internal.js';
 import type { Kubectl } from './kubectl.js';
 import type { Container, Pod } from './objects.js';
 
-export const HELPER_MEMORY = "faultline's helpers take about 110 MB of the pod's memory";
+const HELPER_MEMORY = "faultline's helpers take about 110 MB of the pod's memory";
 /** Helpers start only with this much free memory, which leaves the program more than they take. */
 export const TO_START = 256 * MEBIBYTE;
 /** They leave again if the program grows until only this much is left for them. */
@@ -56,6 +56,20 @@ export async function watchRoom(kubectl: Kubectl, current: () => Program, signal
       .sleep(pauseMs, signal)
       .catch(() => undefined);
   }
+}
+
+/** For a program that was killed for lack of memory: the error that voids the run if helpers had a part of that. */
+export function sharedLimitError(program: Program): FaultlineError | undefined {
+  const { metadata, status } = program.pod;
+  const hasHelpers = status.ephemeralContainerStatuses?.some(({ state }) => state.running !== undefined) === true;
+  if (!hasHelpers || limitOf(program) === Infinity) return undefined;
+  return new FaultlineError('no-memory', `${metadata.name} ran out of memory, but ${HELPER_MEMORY}`, {
+    hint: "Raise the container's memory limit. To see whether it suffices without helpers, add --nemesis none.",
+  });
+}
+
+export function hasOwnLimit({ container }: Program): boolean {
+  return bytesOf(container) !== Infinity;
 }
 
 /** What a program shares with the helpers if its sidecars use all that they may. */

@@ -16,7 +16,7 @@ import { SteppedClock } from '../shared/clocks/stepped-clock.js';
 import { ForeignNode } from './foreign-node.js';
 import type { Helpers } from './helper/containers.js';
 import { ContainerLog } from './log.js';
-import { HELPER_MEMORY } from './memory.js';
+import { hasOwnLimit, sharedLimitError } from './memory.js';
 import type { PodNet } from './net.js';
 import { isStaying, runningId, statusOf, whyNotRunning, type Pod } from './objects.js';
 import type { ProcessHelper, Tracers } from './processes.js';
@@ -257,14 +257,17 @@ export class PodNode extends ForeignNode implements Node {
 
   /** An end that Kubernetes has caused is no crash. */
   async #explainEnd(life: Life, pod: Pod | undefined, tail: Promise<string>, reason?: string): Promise<void> {
-    const { helpers, warn, onUnexpectedExit } = this.site;
+    const { helpers, warn, onLost, onUnexpectedExit } = this.site;
     const { label } = this.instance;
     if (!isStaying(pod, life.pod.metadata.uid))
       return warn(`${label} was deleted during the run, but not by faultline.`);
     const cause = await probeAsCause(helpers.kubectl, life.pod, this.seat.target.container, life.sinceMs);
     if (cause !== undefined) return warn(`${label} ${cause}`);
-    if (reason === 'OOMKilled') warn(`${label} ran out of memory. That may be because ${HELPER_MEMORY}.`);
-    onUnexpectedExit({ node: this.name, code: null, signal: null, tail: await tail, ...(await life.end) });
+    const program = { pod: pod ?? life.pod, container: this.seat.target.container };
+    const shared = reason === 'OOMKilled' ? sharedLimitError(program) : undefined;
+    if (shared !== undefined) return onLost(shared);
+    const exit = { node: this.name, code: null, signal: null, tail: await tail, ...(await life.end) };
+    onUnexpectedExit({ ...exit, ...(reason === 'OOMKilled' && hasOwnLimit(program) && { exceededMemory: true }) });
   }
 
   /** Returns undefined if the container has no helper, or ends before it answers. */

@@ -11,6 +11,9 @@ import { clip, printable } from './text.js';
 import { logMessage } from './log-text.js';
 import { withShortPanic } from './panics.js';
 
+/** How a program ends that has exceeded its own memory limit. */
+export const OUT_OF_MEMORY = 'out of memory';
+
 const FATAL_SIGNALS: readonly string[] = ['SIGABRT', 'SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGTRAP'];
 /** These come from outside, as from the kernel when memory is short. */
 const SENT_SIGNALS: readonly string[] = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP'];
@@ -52,6 +55,8 @@ type Plea = Pick<ExitNote, 'mayBeDeliberate' | 'blamesSurroundings'>;
 
 export function describeExit(exit: UnexpectedExit, rule: CrashRule = {}): ExitNote {
   const { logPatterns = [], ignoredLogPatterns = [], wasQuiet = false } = rule;
+  if (exit.exceededMemory === true)
+    return { node: exit.node, how: OUT_OF_MEMORY, isCrash: !matchesAny(ignoredLogPatterns, OUT_OF_MEMORY) };
   const how = signalOf(exit) ?? `exit code ${exit.code}`;
   const tail = stripVTControlCharacters(exit.tail);
   const ending = { ...exit, tail, how, lines: linesOf(tail), wasQuiet };
@@ -72,7 +77,7 @@ export function describeExit(exit: UnexpectedExit, rule: CrashRule = {}): ExitNo
 /** A program must start on the files that its own crash has left, so an orderly exit is not taken for deliberate. */
 export function describeFailedStart(exit: UnexpectedExit, rule: CrashRule = {}): ExitNote {
   const usual = describeExit(exit, rule);
-  if (!usual.isCrash) return usual;
+  if (!usual.isCrash || usual.how === OUT_OF_MEMORY) return usual;
   const own = lastMessages(linesOf(stripVTControlCharacters(exit.tail))).map((line) => quoted(logMessage(line)));
   const { mayBeDeliberate: _, ...unexcused } = usual;
   const line = usual.line ?? own.at(-1);

@@ -54,6 +54,8 @@ export interface UnexpectedExit {
   readonly signal: string | null;
   /** The last lines of the program's log. */
   readonly tail: string;
+  /** Set if the program has used up a memory limit that its owner gave it, and nothing else can have done so. */
+  readonly exceededMemory?: true;
 }
 
 /** A single address that a node can advertise to all peers, even though each reaches it over a different link. */

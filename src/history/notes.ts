@@ -82,7 +82,7 @@ export type RolesNote = readonly RoleChange[];
 /** A node's program has exited, and faultline had neither caused nor allowed that. */
 export interface ExitNote {
   readonly node: string;
-  /** `SIGABRT` or `exit code 1`. */
+  /** `SIGABRT`, `exit code 1` or `out of memory`. */
   readonly how: string;
   /** False if the system has declared such an exit, or a signal from outside caused it. A fault may still excuse it. */
   readonly isCrash: boolean;

@@ -97,6 +97,7 @@ export async function provisionAttached(request: ProvisionRequest, context: Clus
         docker,
         helperImage: faults?.image ?? '',
         engineOffsetMs,
+        engineBytes: found.engine.facts.memoryBytes,
         info: address.target.info,
         instance: address.target,
         logsSince: new Date(sinceMs).toISOString(),
@@ -181,6 +182,7 @@ function handlerOf(
           hint: 'Do not run docker compose up or down during a test.',
         },
       );
+    if (Action === 'oom') return node.noteOutOfMemory();
     if (Action === 'die') {
       seat.exitCode = Attributes.exitCode;
       address.forget();

@@ -7,7 +7,7 @@ import { parseMessage } from '../../shared/helpers/requests.js';
 import { reasonOf, withDeadline } from '../deadline.js';
 
 const eventSchema = z.object({
-  Action: z.enum(['start', 'die', 'destroy', 'connect', 'disconnect']),
+  Action: z.enum(['start', 'oom', 'die', 'destroy', 'connect', 'disconnect']),
   /** A container, or the network that one joins or leaves. */
   Actor: z.object({ ID: z.string(), Attributes: z.object({ exitCode: z.coerce.number().optional() }) }),
 });

@@ -108,6 +108,11 @@ export class ProgramContainer {
     if (this.#life !== undefined) this.#life.starved = 'before';
   }
 
+  /** Records the engine's event for a lack of memory. A restart policy erases that from the container's state. */
+  noteOutOfMemory(): void {
+    if (this.#life !== undefined) this.#life.wasOutOfMemory = true;
+  }
+
   /** Starts the program and returns once it is running or has exited. Throws FaultlineError `program-start`. */
   async start(mayEnd: boolean): Promise<void> {
     const before = (await this.#inspect()).State;
@@ -273,7 +278,7 @@ export class ProgramContainer {
     life.hasExited = true;
     // A later `expectEnd` must not apply to this exit.
     const { asked } = life;
-    const [tail, outOfMemory] = await Promise.all([
+    const [tail, wasKilledForMemory] = await Promise.all([
       readLog(this.#container, { ...this.#format, since, ...(asked && { tail: TAIL_LINES }) }).then(
         lastOutput,
         (error: unknown) => `(its log cannot be read: ${messageOf(error)})`,
@@ -286,6 +291,7 @@ export class ProgramContainer {
       this.#events.afterEnd?.(),
     ]);
     const signal = SIGNALS[status ?? 137] ?? null;
+    const outOfMemory = wasKilledForMemory || (signal === 'SIGKILL' && life.wasOutOfMemory === true);
     life.end = { code: signal === null ? (status ?? null) : null, signal, tail };
     // If the engine learns of the exit before the OOM event, it never reports the latter (containerd#12714).
     const isStarved =
@@ -305,6 +311,7 @@ interface Life {
   asked: boolean;
   /** Whether the memory limit is or was lowered. */
   starved: 'never' | 'now' | 'before';
+  wasOutOfMemory?: true;
   /** Set before `end`, which needs further requests. */
   hasExited?: true;
   end: ProgramEnd | undefined;

@@ -8,7 +8,7 @@ import type { Op } from '../../../src/history/op.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { NS_PER_MS, NS_PER_S } from '../../../src/time/clock.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import { exitWords } from '../../shared/exits.js';
+import { exitWords, OUT_OF_MEMORY } from '../../shared/exits.js';
 import { nameOf } from '../../shared/finding-names.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
 import { withShortPanic } from '../../shared/panics.js';
@@ -164,16 +164,18 @@ function byLine(crashes: readonly Exit[], plan: Plan) {
 function findingOf(crash: Exit, scene: Scene): Anomaly {
   const { node, how, line, event, failedStart } = crash;
   const verb = failedStart === undefined ? verbOf(crash) : 'failed to restart';
-  const start = `${node} ${verb}${isInTrial(crash, scene) ? ' during the trial' : ''}`;
+  const when = isInTrial(crash, scene) ? ' during the trial' : '';
+  const finding = { kind: CRASH, quote: line ?? how, advice: adviceOn(crash), ops: [event], rank: RANK };
+  if (how === OUT_OF_MEMORY) {
+    const brief = `${node} ran out of its memory limit${when}, and the kernel killed it.`;
+    return { ...finding, brief, message: `${brief} ${causeOf(crash, scene)}` };
+  }
+  const start = `${node} ${verb}${when}`;
   const room = MAX_SENTENCE - `${start}: "".`.length;
   return {
-    kind: CRASH,
+    ...finding,
     brief: line === undefined ? `${start} with ${how}.` : `${start}: "${clip(withShortPanic(line), room)}".`,
     message: `${start} ${exitWords(crash)}. ${causeOf(crash, scene)}`,
-    quote: line ?? how,
-    advice: adviceOn(crash),
-    ops: [event],
-    rank: RANK,
   };
 }
 
@@ -182,6 +184,7 @@ function verbOf({ mayBeDeliberate }: Exit): string {
 }
 
 function adviceOn({ node, how, line, failedStart }: Exit): string {
+  if (how === OUT_OF_MEMORY) return 'Look for a memory leak. If the node needs more under this load, raise its limit.';
   const readLog = `Read the node's log, which the run keeps in the folder nodes/${node}/log/.`;
   if (failedStart !== undefined) return `A node must be able to start on the files that a crash has left. ${readLog}`;
   const exception = line === undefined ? `'${how}'` : 'its message';

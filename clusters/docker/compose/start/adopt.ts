@@ -134,6 +134,7 @@ async function adoptNodes(copy: StartedCopy, request: ProvisionRequest, context:
       docker,
       cache: copy.caches[index],
       helperImage: image,
+      engineBytes: engine.facts.memoryBytes,
       volumePaths: disksOf(seat, seats).map(({ target }) => target),
       info,
       instance: seat,
