@@ -5,6 +5,7 @@ import {
   FaultlineError,
   messageOf,
   type CommandChanges,
+  type Disk,
   type Endpoint,
   type ExecResult,
   type Instance,
@@ -20,6 +21,7 @@ import { EXEC_TIMEOUT_MS, execIn } from './program/exec.js';
 import { download, readText } from './program/files.js';
 import { OwnLimit } from './program/own-limit.js';
 import { createOneOff } from './program/one-off.js';
+import { spaceIn } from './program/space.js';
 import { argvOf, environmentOf } from './secrets.js';
 
 /** How often a skewed node is searched for processes that see the true time. */
@@ -83,6 +85,19 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
       tty,
       redact: hide,
     });
+  }
+
+  override get disk(): Disk {
+    const disk = super.disk;
+    const space: Disk['space'] = async () => {
+      const ofVolumes = await disk.space?.();
+      const { Mounts, HostConfig } = this.#spec.info;
+      // The agent sees the volumes even while the program is down.
+      const mounts = ofVolumes === undefined ? Mounts.filter(({ RW }) => RW).map(({ Destination }) => Destination) : [];
+      const others = await spaceIn(this.#container, ['/', ...mounts, ...Object.keys(HostConfig.Tmpfs ?? {})]);
+      return [ofVolumes ?? [], others].flat().toSorted((a, b) => a.freeBytes - b.freeBytes)[0];
+    };
+    return { ...disk, space };
   }
 
   static async adopt(name: string, index: number, spec: ContainerNodeSpec): Promise<ContainerNode> {

@@ -61,3 +61,11 @@ it.each([
   const outcome = await disk.confirmResults(results, logs).then(() => 'kept', failureText);
   expect(outcome).toMatch(withholds ? /^n2 ran out of disk space/ : 'kept');
 });
+
+it('does not believe a node that was measured to have room', async () => {
+  using disk = watch('docker', 'kill');
+  const results = { verdict: 'invalid', nodes: [], faults: [] } as unknown as StoredResults;
+  const logs = () => Promise.resolve([{ source: 'n2', node: 'n2', lines: [FULL], omitted: 0 }]);
+  await expect(disk.confirmResults(results, logs, ['n2'])).resolves.toBeUndefined();
+  await expect(disk.confirmResults(results, logs, ['n1'])).rejects.toThrow('n2 ran out of disk space');
+});

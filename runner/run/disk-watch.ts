@@ -55,17 +55,18 @@ export class DiskWatch implements Disposable {
     clearInterval(this.#timer);
   }
 
-  /** Throws if the nodes' logs show that a full disk, such as the engine's, may have decided the results. */
+  /** Throws if a node reports a full disk that may have decided the results, unless it was measured to have room. */
   async confirmResults(
     { verdict, nodes, faults }: StoredResults,
     logs: () => Promise<readonly LogFile[]>,
+    roomyNodes: readonly string[] = [],
   ): Promise<void> {
     if (verdict === 'valid' && nodes.every(({ unexpectedExits }) => unexpectedExits.length === 0)) return;
     if (!this.#trustsNodes()) return;
-    const withInjectedErrors = faults.filter(isFileError).flatMap(({ targets }) => targets);
+    const disbelieved = [...roomyNodes, ...faults.filter(isFileError).flatMap(({ targets }) => targets)];
     for (const { node, lines } of await logs()) {
-      if (node === undefined || withInjectedErrors.includes(node)) continue;
-      const failure = ranOut(node, lines, this.#dataDir);
+      if (node === undefined || disbelieved.includes(node)) continue;
+      const failure = ranOut(node, lines);
       if (failure !== undefined) throw failure;
     }
   }
@@ -73,16 +74,13 @@ export class DiskWatch implements Disposable {
   /** Returns the disk's failure if it is the likely cause of an error, and otherwise the error. */
   blame(error: unknown): unknown {
     const named = this.#failure ?? diskError(error, this.#dir) ?? diskError(this.#outer.reason, this.#dir);
-    const reported = this.#trustsNodes() ? ranOut('a node', messageOf(error).split('\n'), this.#dataDir) : undefined;
+    const isUnmeasured = !hasLocalProcesses(this.#plan.cluster) && this.#trustsNodes();
+    const reported = isUnmeasured ? ranOut('a node', messageOf(error).split('\n')) : undefined;
     return named ?? this.#noRoom() ?? reported ?? error;
   }
 
   [Symbol.dispose](): void {
     clearInterval(this.#timer);
-  }
-
-  get #dataDir(): string | undefined {
-    return hasLocalProcesses(this.#plan.cluster) ? this.#nodesDir : undefined;
   }
 
   /** Whether a node's report of a full disk is certain not to come from an injected fault. */

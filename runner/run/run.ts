@@ -171,7 +171,7 @@ export async function runAndStore(
     await filter.settle(folder.path(FILES.history));
     const sawSecrets = filter.hasHidden || (wereLogsMasked && plan.logPatterns !== undefined);
     results = { ...hideInRecord(files.withStoredPaths(judged)), ...(sawSecrets && { sawSecrets }) };
-    await disk.confirmResults(results, () => readLogs(folder));
+    await disk.confirmResults(results, () => readLogs(folder), recorded.outcome.roomyNodes);
     finish(results);
   } catch (thrown) {
     const blamed = disk.blame(thrown);

@@ -54,19 +54,19 @@ export function noRoom(runDir: string): FaultlineError {
   return fullDisk(`cannot write to ${runDir}: no space left on device`, remedy('ENOSPC', settingOf(runDir, runDir)));
 }
 
-/** The error for a node whose log reports a full disk. `runDir` is the run's folder if that holds the node's data. */
-export function ranOut(node: string, lines: readonly string[], runDir?: string): FaultlineError | undefined {
+/** The error for a node whose log reports a full disk. Use it only where no measurement can decide. */
+export function ranOut(node: string, lines: readonly string[]): FaultlineError | undefined {
   const line = lines.find((text) => NO_SPACE.test(text) && !NO_DISK.test(text));
   if (line === undefined) return undefined;
   const quote = line.length > MAX_QUOTE ? NO_SPACE.exec(line)?.[0] : line.trim();
-  const message = `${node} ran out of disk space${runDir === undefined ? '' : ` in ${runDir}`}: "${quote}"`;
-  const elsewhere = "Free some space on the disk that holds the nodes' data, such as the Docker engine's.";
-  return fullDisk(message, runDir === undefined ? elsewhere : remedy('ENOSPC', settingOf(runDir, runDir)));
+  const hint = "Free some space on the disk that holds the nodes' data, such as the Docker engine's.";
+  return fullDisk(`${node} ran out of disk space: "${quote}"`, hint);
 }
 
 /** Throws if a full disk explains a problem with nodes that had no faults. */
 export function ruleOutFullDisk(problem: string, runDir: string, holdsData: boolean): void {
-  const error = isFull(runDir) ? noRoom(runDir) : ranOut('a node', problem.split('\n'), holdsData ? runDir : undefined);
+  if (isFull(runDir)) throw noRoom(runDir);
+  const error = holdsData ? undefined : ranOut('a node', problem.split('\n'));
   if (error !== undefined) throw error;
 }
 

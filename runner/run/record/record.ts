@@ -38,7 +38,10 @@ const TELLING_OVERLOAD = 0.45;
 export type RunOutcome = Pick<
   StoredResults,
   'nodes' | 'exercised' | 'troubles' | 'interrupted' | 'zeroWallMs' | 'wasBusyWithoutNodes'
->;
+> & {
+  /** The nodes whose disks were measured to have room. */
+  readonly roomyNodes?: readonly string[];
+};
 
 /** A node that stays up after its run, with the addresses that clients can reach, by port name. */
 export interface KeptNode {
@@ -77,7 +80,7 @@ export async function recordRun(
   let outcome: RunOutcome;
   try {
     recording = new Recording(plan, parts, sinks, run, signal);
-    outcome = collectOutcome(recording, await clients.run(() => recordWithRoom(recording, claims)));
+    outcome = await clients.run(() => recordWithRoom(recording, claims));
     if (sinks.kept !== undefined && !signal.aborted) {
       // The report is written before the nodes are removed.
       await fetchLogs(run);
@@ -143,14 +146,15 @@ async function idle({ clock, cluster }: Run, signal: AbortSignal): Promise<void>
 }
 
 /** A full disk outranks whatever it has led to, be that a finding or an error. */
-async function recordWithRoom(recording: Recording, claims: ClaimWatch | undefined): Promise<Monitor | undefined> {
-  if (recording.parts.provider.virtual !== undefined) return recordPhases(recording, claims);
-  using space = new SpaceWatch(recording);
+async function recordWithRoom(recording: Recording, claims: ClaimWatch | undefined): Promise<RunOutcome> {
+  using space = recording.parts.provider.virtual === undefined ? new SpaceWatch(recording) : undefined;
+  let monitor: Monitor | undefined;
   try {
-    return await recordPhases(recording, claims, space);
+    monitor = await recordPhases(recording, claims, space);
   } finally {
-    if (!recording.signal.aborted) await space.confirm();
+    if (space !== undefined && !recording.signal.aborted) await space.confirm();
   }
+  return { ...collectOutcome(recording, monitor), ...(space && { roomyNodes: space.roomyNodes }) };
 }
 
 /** Returns the monitor, unless a crash has ended the run before its load. */

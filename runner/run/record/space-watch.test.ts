@@ -37,6 +37,20 @@ it.each([
   expect(await outcomeOf(watch)).toMatch(expected);
 });
 
+it.each([
+  [[200, 200], ['n1']],
+  [[30, 200], []],
+  [[], []],
+])('after measuring %j of 256 MiB as free, vouches for the room of %j', async (measurements, nodes) => {
+  const { watch, space } = watched(0);
+  using _watch = watch;
+  for (const free of measurements) {
+    space.freeBytes = free * MEBIBYTE;
+    await watch.confirm();
+  }
+  expect(watch.roomyNodes).toEqual(nodes);
+});
+
 it('halts the run if the disk is full at an exit, even if the restart makes room', async () => {
   const { watch, space, exits, clock, halted } = watched(0);
   using _watch = watch;

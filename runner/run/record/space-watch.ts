@@ -11,6 +11,8 @@ const POLL_MS = 100;
 const ANSWER_MS = 5000;
 /** A write that does not fit is refused whole by some file systems, so a full disk may have this much left. */
 const LEFT = { share: 0.01, mostBytes: 16 * MEBIBYTE };
+/** With less than this, a node may have failed to reserve a large file, or may have deleted one since. */
+const AMPLE = { share: 0.5, mostBytes: 1024 * MEBIBYTE };
 
 type Watched = Pick<Recording, 'run' | 'parts' | 'activity' | 'halt'>;
 
@@ -21,11 +23,20 @@ type Watched = Pick<Recording, 'run' | 'parts' | 'activity' | 'halt'>;
  */
 export class SpaceWatch implements Disposable {
   #failure: FaultlineError | undefined;
+  /** Whether each measured node has had ample room every time. */
+  readonly #hadRoom = new Map<string, boolean>();
   #exits = 0;
   #cancel: (() => void) | undefined;
 
   constructor(private readonly recording: Watched) {
     if (recording.run.cluster.nodes.some(({ disk }) => disk.space !== undefined)) this.#poll();
+  }
+
+  /** The nodes that cannot have lacked space, whatever they say. An exit empties a tmpfs before it is measured. */
+  get roomyNodes(): readonly string[] {
+    const keepsFiles = ({ instance }: Node): boolean => (instance?.tmpfs ?? instance?.whyNotStopped) === undefined;
+    const names = this.recording.run.cluster.nodes.filter(keepsFiles).map(({ name }) => name);
+    return names.filter((name) => this.#hadRoom.get(name));
   }
 
   /** Measures now. Throws FaultlineError `disk-full` if a disk is full, or was at an exit. */
@@ -51,7 +62,9 @@ export class SpaceWatch implements Disposable {
     if (this.#failure !== undefined || this.#mayBeFilled) return;
     const measure = async (node: Node): Promise<void> => {
       const space = node.disk.space && (await heeding(clock.within(ANSWER_MS), node.disk.space()));
-      if (space === undefined || !isFull(space) || this.#mayBeFilled) return;
+      if (space === undefined || this.#mayBeFilled) return;
+      this.#hadRoom.set(node.name, this.#hadRoom.get(node.name) !== false && !hasLessThan(AMPLE, space));
+      if (!hasLessThan(LEFT, space)) return;
       this.#failure ??= this.#errorOf(node, space);
       this.recording.halt(this.#failure);
     };
@@ -77,6 +90,6 @@ export class SpaceWatch implements Disposable {
   }
 }
 
-function isFull({ freeBytes, totalBytes }: DiskSpace): boolean {
-  return freeBytes < Math.min(LEFT.share * totalBytes, LEFT.mostBytes);
+function hasLessThan({ share, mostBytes }: typeof LEFT, { freeBytes, totalBytes }: DiskSpace): boolean {
+  return freeBytes < Math.min(share * totalBytes, mostBytes);
 }
