@@ -36,6 +36,7 @@ export { CONNECTION, END_TRANSACTION, type RecordedHit } from './history/hits.js
 export { keyedPair } from './history/keyed-pair.js';
 export { argumentOf } from './history/lone-completion.js';
 export type { DiskSpace } from './control/disk.js';
+export { isPredecessor } from './control/open-clusters.js';
 export * from './history/notes.js';
 export * from './history/objects.js';
 export { firstPosition, OperationList } from './history/operation-list.js';

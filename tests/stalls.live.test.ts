@@ -1,9 +1,10 @@
 // @module-tag waiting
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, it, type TestContext } from 'vitest';
 import type { RunRow } from '../runner/store/run-row.js';
+import type { StoredRun } from '../runner/store/schema.js';
 import { EXIT } from '../src/index.js';
 import { BIN, scratchFolder } from './command.js';
 
@@ -11,7 +12,7 @@ const { folder, file } = scratchFolder();
 
 /** A store in one process. In the first run of a command, its reads do this from the fiftieth on. */
 const adapter = (blocking: string): string => `
-import { execFileSync, execSync } from 'node:child_process';
+import { execFileSync, execSync } from 'node:child_process'; import { existsSync, readFileSync } from 'node:fs';
 const SERVER = \`const values = {};
   http.createServer(({ url }, response) => {
     const [, key, value] = url.split('/');
@@ -34,10 +35,10 @@ export function read(db, key) {
   return ask(db, key);
 }`;
 
-async function twoRuns({ task }: TestContext, blocking: string) {
+async function twoRuns({ task }: TestContext, blocking: string, links = 'relays') {
   const results = join(folder, task.id);
   const client = file(`${task.id}.mjs`, adapter(blocking));
-  const argv = `--client ${client} --nodes 1 --nemesis none --time 4s --runs 2 --results ${results} --links relays`;
+  const argv = `--client ${client} --nodes 1 --nemesis none --time 4s --runs 2 --results ${results} --links ${links}`;
   const { exitCode, all } = await execa({ reject: false, all: true })`node ${BIN} test ${argv.split(' ')}`;
   const rows = readFileSync(join(results, 'index.ndjson'), 'utf8').trim().split('\n');
   const verdicts = rows
@@ -56,6 +57,22 @@ describe.concurrent('a client that blocks its thread', { timeout: 300_000 }, () 
   it('on a program crashes only its run', crashesOneRun("execFileSync('sleep', ['200']);"));
   it('in JavaScript crashes only its run', crashesOneRun('sleep(Infinity);'));
   it('in a loop crashes only its run', { tags: 'long' }, crashesOneRun("for (;;) execSync('sleep 1 | cat');"));
+
+  /** A new process counts its runs from the start, but finds the pipe. */
+  const crashesNatively = (links: string) => async (context: TestContext) => {
+    const pipe = JSON.stringify(join(folder, `${context.task.id}.pipe`));
+    const blocking = `if (!existsSync(${pipe})) execFileSync('mkfifo', [${pipe}]), readFileSync(${pipe});`;
+    const { exitCode, all, verdicts } = await twoRuns(context, blocking, links);
+    context.expect(all).toContain("a native call in read has blocked faultline's thread for 75 s");
+    context.expect([exitCode, verdicts], all).toEqual([EXIT.crash, ['crashed', 'valid']]);
+    const [first = ''] = globSync(join(folder, context.task.id, '*/2*/run.json')).sort();
+    const { id } = JSON.parse(readFileSync(first, 'utf8')) as StoredRun;
+    const { stdout } = await execa`node ${BIN} clean --cluster local --run ${id}`;
+    context.expect(stdout).not.toContain('killed process');
+  };
+
+  it('in a native call crashes only its run', crashesNatively('relays'));
+  it('in a native call of a controller crashes only its run', { tags: 'long' }, crashesNatively('packets'));
 
   it('for 12 s is harmless', { tags: 'long' }, async (context) => {
     const { all, verdicts } = await twoRuns(context, 'if (reads === 50) sleep(12_000);');

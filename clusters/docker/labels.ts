@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { isPredecessor } from '../../src/internal.js';
 import { tryOr } from '../shared/fallback.js';
 
 /** The labels on every resource that a run creates. */
@@ -53,6 +54,7 @@ export function controllerLives(name: string): boolean | undefined {
   if (host !== hostname()) return undefined;
   if (boot !== bootId()) return false;
   if (ids !== namespaceOfIds()) return undefined;
+  if (isPredecessor(Number(pid))) return false;
   const now = startOf(Number(pid));
   return now === start || now === HIDDEN;
 }

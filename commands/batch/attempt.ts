@@ -9,6 +9,7 @@ import type { CliContext } from '../../runner/shared/context.js';
 import { defined } from '../../runner/shared/defined.js';
 import { reportFailure } from '../../runner/shared/failure.js';
 import { diskError } from '../../runner/shared/full-disk.js';
+import { nativeBlockError } from '../../runner/shared/stalls/succession.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
 import { isSearchItem, otherFindings, printJson, resultOf, type BatchItem, type ItemResult } from './batch-item.js';
 import { searchAndStore, type SearchPace } from './search-runs.js';
@@ -31,14 +32,35 @@ const EXIT_CODES = { passed: EXIT.valid, failed: EXIT.invalid, unknown: EXIT.inv
 
 /** Compares the result of an item with what was expected. An error becomes its verdict, so that the batch can go on. */
 export async function attempt(item: BatchItem, means: Means, context: CliContext): Promise<Attempt> {
-  const { name, entry, expected } = item;
   const clock = realClock();
   const plan = item.planned(0);
   let dir: string | undefined;
   const store = { ...means.store, onFolder: (folder: string) => void (dir = folder) };
-  const { missesFinding, ...result } = await perform(item, plan, { ...means, store }, context).catch((error: unknown) =>
+  const result = await perform(item, plan, { ...means, store }, context).catch((error: unknown) =>
     failure(item, plan, { error, dir }, context),
   );
+  return attemptOf(item, plan, result, clock.now() / NS_PER_MS);
+}
+
+/** The result of the item that has blocked the process before this one. */
+export function blockedAttempt(item: BatchItem, durationMs: number, context: CliContext): Attempt {
+  const { message = '', run } = context.legacy ?? {};
+  const plan = item.planned(0);
+  return attemptOf(
+    item,
+    plan,
+    failure(item, plan, { error: nativeBlockError(message), dir: run?.dir }, context),
+    durationMs,
+  );
+}
+
+function attemptOf(
+  item: BatchItem,
+  plan: StoredPlan,
+  { missesFinding, ...result }: Result,
+  durationMs: number,
+): Attempt {
+  const { name, entry, expected } = item;
   const outcome = missesFinding ? 'failed' : outcomeOf(result.besidesKnown ?? result.verdict, expected);
   const code = expected === 'valid' || outcome === 'crashed' ? result.code : EXIT_CODES[outcome];
   return {
@@ -48,7 +70,7 @@ export async function attempt(item: BatchItem, means: Means, context: CliContext
     expected,
     ...result,
     outcome,
-    durationMs: clock.now() / NS_PER_MS,
+    durationMs,
     code,
   };
 }

@@ -10,7 +10,7 @@ import { SuiteHistory } from '../../runner/store/suite-history.js';
 import { addTurn } from '../../runner/store/turns.js';
 import { isDivided, isSearchItem, type BatchItem, type SearchItem } from './batch-item.js';
 import { reportOf, shardText, withPlaces } from './batch-report.js';
-import { seriesOf, type Batch } from './batch.js';
+import { inheritedProgress, seriesOf, type Batch } from './batch.js';
 import { pipelineIn, revisionIn } from './ci-environment.js';
 import { optionsDigest } from './kept-runs.js';
 import { NightPage } from './night-page.js';
@@ -30,12 +30,17 @@ export class BatchRecorder {
   /** The names of the runs in progress, the oldest first. */
   readonly #running = new Set<string>();
   /** The runs that have ended, each at the place in which it was started. */
-  readonly #ended: BatchRecord['runs'][] = [];
+  readonly #ended: BatchRecord['runs'][];
+  /** The time that the batch had taken before this process. */
+  readonly #earlierMs: number;
 
   constructor(batch: Batch, context: CliContext) {
     this.#batch = batch;
     this.root = batch.options.results ?? 'results';
-    this.record = newRecord(batch, context);
+    const inherited = inheritedProgress(context);
+    this.record = inherited?.record ?? newRecord(batch, context);
+    this.#ended = this.record.runs.map((run) => [run]);
+    this.#earlierMs = inherited === undefined ? 0 : wallClock().getTime() - Date.parse(this.record.started);
     this.history = new SuiteHistory(this.record, batch.isSuite ? indexRows(this.root) : []);
     this.#files = new ReportFiles(batch.options.junit, context);
     const hasPage = batch.isSuite || batch.items.length > 1 || (batch.options.runs ?? 1) > 1;
@@ -43,7 +48,7 @@ export class BatchRecorder {
   }
 
   get elapsedMs(): number {
-    return this.#clock.now() / NS_PER_MS;
+    return this.#earlierMs + this.#clock.now() / NS_PER_MS;
   }
 
   /** `number` counts the items in the order in which they start, from 0. */

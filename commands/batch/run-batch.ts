@@ -6,13 +6,14 @@ import { runAndStore, type HeldRun, type StoreOptions } from '../../runner/run/r
 import { notice, type CliContext } from '../../runner/shared/context.js';
 import { defined } from '../../runner/shared/defined.js';
 import { lacksDisk, noteLackOfDisk } from '../../runner/shared/failure.js';
+import { leaveWord } from '../../runner/shared/stalls/thread-watch.js';
 import { formatDuration } from '../../runner/shared/text.js';
 import { longestWaitingFirst } from '../../runner/store/turns.js';
-import { attempt, type Attempt, type Means } from './attempt.js';
+import { attempt, blockedAttempt, type Attempt, type Means } from './attempt.js';
 import { BatchConsole } from './batch-console.js';
 import { otherFindings, type BatchItem } from './batch-item.js';
 import { BatchRecorder } from './batch-recorder.js';
-import type { Batch } from './batch.js';
+import { inheritedProgress, type Batch, type BatchProgress } from './batch.js';
 import { parallelOf } from './parallel/isolation.js';
 import { runInProcess } from './parallel/run-process.js';
 import { inParallel } from './parallel/schedule.js';
@@ -36,7 +37,9 @@ class BatchRunner {
   readonly #context: CliContext;
   readonly #recorder: BatchRecorder;
   readonly #console: BatchConsole;
-  readonly #codes: number[] = [];
+  readonly #codes: number[];
+  readonly #inherited: BatchProgress | undefined;
+  readonly #queue: readonly BatchItem[];
   /** Interrupts the parallel runs that are still in progress when --fail-fast ends the batch. */
   readonly #failedFast = new AbortController();
   #hold: HeldRun['hold'];
@@ -46,16 +49,21 @@ class BatchRunner {
     this.#context = context;
     this.#recorder = new BatchRecorder(batch, context);
     this.#console = new BatchConsole(batch, this.#recorder.record.id, context);
+    this.#inherited = inheritedProgress(context);
+    this.#codes = [...(this.#inherited?.codes ?? [])];
+    this.#queue = this.#inOrder();
   }
 
   async run(): Promise<number> {
-    const queue = this.#queue();
-    if (!this.#mayTakeCopy(queue[0])) await this.#batch.firstCopy?.remove();
-    await inParallel(queue, {
+    const first = this.#endBlockedItem();
+    const rest = this.#queue.slice(first);
+    if (!this.#mayTakeCopy(rest[0])) await this.#batch.firstCopy?.remove();
+    await inParallel(rest, {
       limitOf: (item) => this.#limitOf(item),
-      mayStart: (number) => this.#mayStart(number),
-      perform: (item, number) => this.#perform(item, number),
+      mayStart: (number) => this.#mayStart(first + number),
+      perform: (item, number) => this.#perform(item, first + number),
     });
+    leaveWord({ batch: undefined });
     const exitCode = this.#exitCode();
     this.#console.finish(this.#recorder.finish(exitCode), exitCode);
     await this.#hold?.();
@@ -63,13 +71,25 @@ class BatchRunner {
   }
 
   /** The items in the order in which they start. */
-  #queue(): readonly BatchItem[] {
+  #inOrder(): readonly BatchItem[] {
     const { isSuite, options, items, name } = this.#batch;
+    const order = this.#inherited?.order;
+    if (order !== undefined) return items.toSorted((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
     const takesTurns = isSuite && (options.shard !== undefined || options.budget !== undefined);
     if (!takesTurns) return items;
     const pinned = items.filter(({ isPinned }) => isPinned === true);
     const others = items.filter(({ isPinned }) => isPinned !== true);
     return [...pinned, ...longestWaitingFirst(others, this.#recorder.root, name)];
+  }
+
+  /** Ends the item that has blocked the process before this one, if any has. Returns the number of the next. */
+  #endBlockedItem(): number {
+    const number = this.#recorder.record.runs.length;
+    const item = this.#queue[number];
+    if (this.#inherited === undefined || item === undefined) return number;
+    const durationMs = this.#recorder.elapsedMs - this.#inherited.beganMs;
+    this.#end(item, number, blockedAttempt(item, durationMs, this.#context));
+    return number + 1;
   }
 
   /** Whether an item is a single run in this process. */
@@ -94,11 +114,23 @@ class BatchRunner {
     this.#console.clear();
     this.#recorder.begin(item, number);
     const isAlone = this.#limitOf(item) === 1;
+    leaveWord({ batch: isAlone ? this.#progress() : undefined });
     const context = isAlone
       ? this.#console.begin(item, number)
       : this.#console.beginParallel(item, number, this.#failedFast.signal);
     const result = await attempt(item, this.#meansOf(item, number), context);
     if (lacksDisk(context)) noteLackOfDisk(this.#context);
+    this.#end(item, number, result);
+  }
+
+  #progress(): BatchProgress {
+    const { record, elapsedMs: beganMs } = this.#recorder;
+    const { seed, turn } = this.#batch;
+    const order = this.#queue.map(({ name }) => name);
+    return { seed, ...defined({ turn }), record, beganMs, order, codes: this.#codes };
+  }
+
+  #end(item: BatchItem, number: number, result: Attempt): void {
     this.#takeIntoAccount(result);
     const { code: _code, hold: _hold, ...run } = result;
     this.#console.clear();

@@ -14,6 +14,7 @@ import { invocationOf } from './started-as.js';
 import { wallClock } from '../../src/time/clock.js';
 import { useTimeoutFactor } from '../../src/time/timeout-factor.js';
 import { unlessStalled } from '../../runner/shared/stalls/stalls.js';
+import { nativeBlockError } from '../../runner/shared/stalls/succession.js';
 
 /** Runs a command line (without `node` and the script), prints any error, and returns the exit code. */
 export async function main(argv: readonly string[], context: CliContext): Promise<number> {
@@ -36,6 +37,7 @@ export async function main(argv: readonly string[], context: CliContext): Promis
     const plugins = called === undefined || called.withoutPlugins ? [] : pluginsNamed(argv, context);
     await unlessStalled(async () => {
       if (plugins.length > 0) await (await import('../../runner/registry/registered.js')).usePlugins(plugins);
+      await succeed(context);
       await program.parseAsync([...argv], { from: 'user' });
     });
     return lacksDisk(context) && exitCode !== EXIT.usage ? EXIT.crash : exitCode;
@@ -52,6 +54,14 @@ export async function main(argv: readonly string[], context: CliContext): Promis
     }
     return code;
   }
+}
+
+/** Cleans up after a process that this one has replaced. Only a batch has anything to go on with. */
+async function succeed(context: CliContext): Promise<void> {
+  const { legacy } = context;
+  if (legacy === undefined) return;
+  await (await import('../../runner/run/blocked-run.js')).settle(legacy, context);
+  if (legacy.batch === undefined) throw nativeBlockError(legacy.message);
 }
 
 /** The parser of the command line. It knows all commands by name, but loads only the one that is called. */

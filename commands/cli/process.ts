@@ -13,6 +13,7 @@ import { COMMANDS } from './commands.js';
 import { main } from './main.js';
 import { StandardOutput } from './standard-output.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
+import { takeLegacy } from '../../runner/shared/stalls/succession.js';
 import { noticeStalls } from '../../runner/shared/stalls/thread-watch.js';
 
 const DEFAULT_COLUMNS = 100;
@@ -33,7 +34,8 @@ const STACK_FRAME = /^\s+at .*:\d+:\d+\)?$/;
 export async function runProcess({ mayBlock = false } = {}): Promise<void> {
   outliveTerminal();
   allowListenersForAllNodes();
-  noticeStalls();
+  const legacy = takeLegacy();
+  noticeStalls('command');
   // The command goes on without its output, so that a run keeps its verdict.
   let outputError: Error | undefined;
   const onLost = (error: Error): void => {
@@ -50,6 +52,7 @@ export async function runProcess({ mayBlock = false } = {}): Promise<void> {
     get signal() {
       return stop.listen();
     },
+    legacy,
     uptimeMs: () => 1000 * process.uptime(),
     expectSignal: () => stop.expectSignal(),
     terminal: err.isTerminal,

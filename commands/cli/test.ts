@@ -10,7 +10,7 @@ import { autoShard } from '../batch/auto-shard.js';
 import { isSearch, itemsOf, partsOfRun, shardOf, type BatchItem } from '../batch/batch-item.js';
 import { shardText } from '../batch/batch-report.js';
 import { partCountOf, refuseIndivisible, withoutIdleParallel } from '../batch/single-run.js';
-import { withTurn, type Batch } from '../batch/batch.js';
+import { inheritedProgress, withTurn, type Batch } from '../batch/batch.js';
 import { isSimulated, parallelOf, refuseSharing } from '../batch/parallel/isolation.js';
 import { runBatch } from '../batch/run-batch.js';
 import { planSuite } from '../batch/suite/plan.js';
@@ -121,7 +121,10 @@ async function singleBatch(
   for (const item of items.slice(0, 64)) item.planned(0);
   const note = faultsNote(target, options, host, origin.seed);
   if (note !== undefined) notice(context, note);
-  return withTurn({ ...origin, name: plan.suite, isSuite: false, items: shardOf(items, options.shard) });
+  return withTurn(
+    { ...origin, name: plan.suite, isSuite: false, items: shardOf(items, options.shard) },
+    inheritedProgress(context),
+  );
 }
 
 async function suiteBatch(
@@ -150,7 +153,10 @@ async function suiteBatch(
   }
   for (const note of notes) if (note !== undefined) notice(context, note);
   const shard = shardOf(items, options.shard);
-  return withTurn({ ...origin, name: options.name ?? name, isSuite: true, items: shard, warning });
+  return withTurn(
+    { ...origin, name: options.name ?? name, isSuite: true, items: shard, warning },
+    inheritedProgress(context),
+  );
 }
 
 /** Says which faults the runs with these options lack, or may lack. */
@@ -162,7 +168,7 @@ function faultsNote(target: Target, options: TestOptions, host: HostReport, seed
 
 /** The seed of a batch, and how it was asked for. */
 function originOf(options: TestOptions, flags: Flags, context: CliContext) {
-  const seed = options.seed ?? freshSeed();
+  const seed = options.seed ?? inheritedProgress(context)?.seed ?? freshSeed();
   return {
     options,
     seed,

@@ -4,14 +4,18 @@
  */
 import { writeSync } from 'node:fs';
 import { Session, type Debugger } from 'node:inspector';
-import { parentPort } from 'node:worker_threads';
+import { parentPort, workerData } from 'node:worker_threads';
 import { foreignCall, type Frame } from '../../runner/shared/stalls/frames.js';
-import { BEAT_MS, type Beat, type Block } from '../../runner/shared/stalls/protocol.js';
+import { BEAT_MS, type Beat, type Block, type Watched } from '../../runner/shared/stalls/protocol.js';
+import { replaceProcess } from '../../runner/shared/stalls/replace-process.js';
+import { LAST_WORDS_FD, type Affairs } from '../../runner/shared/stalls/succession.js';
 
 /** The part of the limit that a call gets to return, once it has been found. */
 const LAST_CHANCE = 1 / 6;
 
-let limits: Beat = { limitMs: Infinity, fatalMs: Infinity };
+const { start, called } = workerData as Watched;
+let limits: Omit<Beat, 'affairs'> = { limitMs: Infinity, fatalMs: Infinity, fatalInCallMs: Infinity };
+let affairs: Affairs = {};
 /** Counted in ticks, so that it leaves out the time in which the whole process stood still. */
 let silentMs = 0;
 let probe: Probe | undefined;
@@ -29,6 +33,11 @@ class Probe {
     this.#session.on('Debugger.paused', ({ params }) => this.#onPause(params.callFrames));
     this.#session.post('Debugger.enable');
     this.#session.post('Debugger.pause');
+  }
+
+  /** A thread in a native call never does. */
+  get hasPaused(): boolean {
+    return this.#foundAtMs !== Infinity;
   }
 
   tick(): void {
@@ -67,11 +76,21 @@ function reset(): void {
 }
 
 /** Only a thread that runs JavaScript can be interrupted, and only the main thread can end the process in order. */
-function killProcess(): void {
-  const message = `a native call has blocked faultline's thread for ${silentMs / 1000} s, and cannot be interrupted`;
+function endProcess(name: string): void {
+  const call = name === '' ? 'a native call' : `a native call in ${name}`;
+  const message = `${call} has blocked faultline's thread for ${silentMs / 1000} s`;
+  try {
+    if (start === undefined) writeSync(LAST_WORDS_FD, message);
+    else replaceProcess(start, { ...affairs, message });
+  } finally {
+    killProcess(message);
+  }
+}
+
+function killProcess(message: string): void {
   const hint = 'Look for a synchronous call in your code, and run faultline clean to remove any leftovers.';
   try {
-    writeSync(2, `\nfaultline: ${message}\n  ${hint}\n`);
+    if (start !== undefined) writeSync(2, `\nfaultline: ${message}\n  ${hint}\n`);
   } finally {
     process.kill(process.pid, 'SIGKILL');
   }
@@ -79,11 +98,14 @@ function killProcess(): void {
 
 parentPort?.on('message', (beat: Beat) => {
   limits = beat;
+  affairs = { ...affairs, ...beat.affairs };
   reset();
 });
 
 setInterval(() => {
   silentMs += BEAT_MS;
-  if (silentMs >= limits.fatalMs) killProcess();
+  const name = String.fromCharCode(...called.subarray(0, called.indexOf(0)));
+  const isInUserCall = name !== '' && probe?.hasPaused === false;
+  if (silentMs >= (isInUserCall ? limits.fatalInCallMs : limits.fatalMs)) endProcess(name);
   if (silentMs >= limits.limitMs) (probe ??= new Probe(reset)).tick();
 }, BEAT_MS);

@@ -21,6 +21,7 @@ import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { diskError } from '../shared/full-disk.js';
 import { unlessStalled } from '../shared/stalls/stalls.js';
+import { leaveWord } from '../shared/stalls/thread-watch.js';
 import { version } from '../shared/version.js';
 import { logWaits } from '../shared/waiting.js';
 import { withSpentBudget } from '../store/budget.js';
@@ -313,7 +314,9 @@ function createRun(
   const dir = relative(resolve(root), folder.dir);
   const log = (message: string): void =>
     appendFileSync(folder.path(FILES.log), `${(clock.now() / 1e9).toFixed(3).padStart(9)} ${hide(message)}\n`);
+  leaveWord({ run: { dir: folder.dir, root: resolve(root) } });
   const index = (row: RunRow): void => {
+    leaveWord({ run: undefined });
     if (options.isIndexed !== false) addToIndex(root, row);
     options.onRow?.(row);
   };

@@ -1,9 +1,12 @@
 import { textWidth, type Layout } from './answer.js';
+import type { Legacy } from './stalls/succession.js';
 import { clip, wrapMessage } from './text.js';
 import { isLive, wantsColor } from './style.js';
 
 /** The streams, environment and signal of a command. Tests supply their own. */
 export interface CliContext {
+  /** Set if this process has replaced one that a native call had blocked. */
+  readonly legacy?: Legacy | undefined;
   /** Writes results to standard output. */
   out(text: string): void;
   /** Resolves when standard output has drained. Use it for long output. */

@@ -93,7 +93,7 @@ function sendDescriptor(libc: Libc, socket: number, descriptor: number): void {
 }
 
 /** The C library of a 64-bit Linux. A buffer stands for its address. */
-class Libc {
+export class Libc {
   readonly #ffi = withoutWarnings(() => process.getBuiltinModule('node:ffi'));
   readonly #library = new this.#ffi.DynamicLibrary(null);
   /** The buffers whose addresses are in use. */

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { isClusterGone } from '../control/cluster-gone.js';
 import { CLIENT_LINKS, CAPABILITIES, type ClusterCapability } from '../control/capability.js';
 import type { Cluster, Node, Takeover, UnexpectedExit } from '../control/cluster.js';
-import { openClusters, type OpenCluster } from '../control/open-clusters.js';
+import { openClusters, openingListeners, type OpenCluster } from '../control/open-clusters.js';
 import type { ClusterProvider, ProvisionRequest } from '../control/provider.js';
 import type { Support } from '../control/host-report.js';
 import type { Net } from '../control/links.js';
@@ -117,10 +117,13 @@ async function buildCluster(draft: ClusterDraft, request: ProvisionRequest): Pro
     lost: lost.signal,
   };
   const open: OpenCluster = {
+    provider: draft.name,
+    runId: request.runId,
     lose: context.onLost,
     remove: () => teardown.run().finally(() => openClusters.delete(open)),
   };
   openClusters.add(open);
+  for (const listener of openingListeners) listener();
   const assemble = async (build: () => Promise<ClusterParts>, { needs }: Takeover): Promise<Cluster> => {
     try {
       const parts = await build();

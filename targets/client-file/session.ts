@@ -23,6 +23,7 @@ import { UnservedCalls } from '../second-opinion/unserved.js';
 import { closerOf, isEmitter, membersOf, preventResending } from './drivers.js';
 import type { ClientFile } from './exports.js';
 import { withPrefix } from './log-transactions.js';
+import { callNamed } from '../../runner/shared/stalls/thread-watch.js';
 import type { Functions, UserFunction } from './members.js';
 import { mistake, show, USE_ADDRESS } from './mistake.js';
 import { clientPortOf, fileNode, isCopy, isLoopback, leadsTo, nodesMatching } from './nodes.js';
@@ -212,7 +213,7 @@ export class ClientFileSession {
       result = await this.#callOnTrial(f, watch, work, signal);
     } else {
       try {
-        result = await watch.runUntil(signal, work);
+        result = await watch.runUntil(signal, () => callNamed(f, work));
       } catch (error) {
         throw error === signal.reason ? error : this.#meaningOfError(f, error, watch);
       }
@@ -342,7 +343,7 @@ export class ClientFileSession {
 
   async #enter(f: string, work: () => unknown): Promise<unknown> {
     try {
-      return await work();
+      return await callNamed(f, work);
     } catch (error) {
       if (!this.isOnTrial) throw error;
       if (looksLikeTypo(error))

@@ -11,6 +11,9 @@ export async function spaceIn(container: Docker.Container, paths: readonly strin
   const request = { argv: ['df', '-Pk', ...paths], timeoutMs: ANSWER_MS } as const;
   const { stdout } = await execIn(container, request).catch(() => ({ stdout: '' }));
   return [...stdout.matchAll(ROW)]
-    .map(({ groups = {} }) => ({ freeBytes: 1024 * Number(groups['free']), totalBytes: 1024 * Number(groups['total']) }))
+    .map(({ groups = {} }) => ({
+      freeBytes: 1024 * Number(groups['free']),
+      totalBytes: 1024 * Number(groups['total']),
+    }))
     .filter(({ totalBytes }) => totalBytes > 0);
 }

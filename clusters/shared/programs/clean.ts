@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { realClock, waitUntil, type CleanOptions, type Leftover } from '../../../src/index.js';
+import { isPredecessor } from '../../../src/internal.js';
 import { faketimeLeftovers, forgetFaketime } from '../clocks/node-clock.js';
 import {
   CONTROLLER_VARIABLE,
@@ -95,12 +96,16 @@ function isInside(): boolean {
   return process.env[INSIDE_VARIABLE] !== undefined;
 }
 
+function controls(controller: ProcessName): boolean {
+  return isAlive(controller) && !isPredecessor(controller.pid);
+}
+
 /** Finds orphans by their environment, which child processes inherit. */
 function orphansByEnvironment(): readonly Orphan[] {
   return listProcesses().flatMap((info) => {
     const runId = info.state === 'dead' ? undefined : environmentOf(info.pid, RUN_VARIABLE);
     const controller = runId === undefined ? undefined : parseName(environmentOf(info.pid, CONTROLLER_VARIABLE) ?? '');
-    if (runId === undefined || controller === undefined || isAlive(controller)) return [];
+    if (runId === undefined || controller === undefined || controls(controller)) return [];
     return [{ pid: info.pid, startTicks: info.startTicks, runId, node: environmentOf(info.pid, NODE_VARIABLE) ?? '?' }];
   });
 }
@@ -121,7 +126,7 @@ function endedByLedger(resultsDir: string): readonly Orphan[] {
 function listedProcesses(resultsDir: string): readonly Orphan[] {
   return ledgersBelow(resultsDir, LEDGER_DEPTH).flatMap((path) => {
     const resources = readLedger(path);
-    if (resources.some((resource) => resource.kind === 'controller' && isAlive(resource))) return [];
+    if (resources.some((resource) => resource.kind === 'controller' && controls(resource))) return [];
     return resources.flatMap((resource) =>
       resource.kind === 'process'
         ? [{ pid: resource.pid, startTicks: resource.startTicks, runId: resource.runId, node: resource.node }]

@@ -1,11 +1,13 @@
 import { FaultlineError } from '../../../src/errors.js';
-import { clusters } from '../../../runner/registry/built-ins.js';
+import { removeLeftovers, storeAsCrashed } from '../../../runner/run/blocked-run.js';
 import { controllerCommand, runInController } from '../../../runner/run/controller/outside.js';
 import type { FinishedRun } from '../../../runner/run/report.js';
 import type { StoreOptions } from '../../../runner/run/run.js';
 import type { CliContext } from '../../../runner/shared/context.js';
 import { noteLackOfDisk } from '../../../runner/shared/failure.js';
 import { currentInvocation } from '../../../runner/shared/invocation.js';
+import { NATIVE_BLOCK } from '../../../runner/shared/stalls/succession.js';
+import { readCrash } from '../../../runner/store/crash.js';
 import { RunFolder } from '../../../runner/store/run-folder.js';
 import type { StoredPlan } from '../../../runner/store/schema.js';
 import { storedRunTask, type RunInput, type RunMessage } from './run-task.js';
@@ -39,8 +41,14 @@ export async function runInProcess(plan: StoredPlan, options: StoreOptions, cont
     if (result.lacksDisk) noteLackOfDisk(context);
     return { folder: RunFolder.open(result.dir), plan: result.plan, results: result.results };
   } catch (error) {
-    const wasKilled = error instanceof FaultlineError && error.code === 'controller-lost';
-    if (wasKilled && dir !== undefined) await removeLeftovers(plan, dir, context);
+    const wasKilled = error instanceof FaultlineError && ['controller-lost', NATIVE_BLOCK].includes(error.code);
+    if (!wasKilled || dir === undefined) throw error;
+    const folder = RunFolder.open(dir);
+    await removeLeftovers(plan.cluster, folder.run().id, context);
+    // The run's process has done so itself if it was its own controller that blocked.
+    const isUnstored = error.code === NATIVE_BLOCK && readCrash(folder) === undefined;
+    const row = isUnstored ? storeAsCrashed({ dir, root: store.root ?? 'results' }, error.message) : undefined;
+    if (row !== undefined) onRow?.(row);
     throw error;
   }
 }
@@ -52,14 +60,4 @@ function limitedOutput({ err }: CliContext): (line: string) => void {
     length += line.length + 1;
     err(length > MAX_OUTPUT ? 'faultline: this run printed too much; the rest is left out\n' : `${line}\n`);
   };
-}
-
-/** The nodes of a killed process would take the processors from the runs that follow. */
-async function removeLeftovers({ cluster }: StoredPlan, dir: string, { err }: CliContext): Promise<void> {
-  const onFailure = (): void => err('faultline: not everything could be removed; run faultline clean\n');
-  try {
-    await clusters[cluster]?.clean({ dryRun: false, runId: RunFolder.open(dir).run().id, onFailure });
-  } catch {
-    onFailure();
-  }
 }

@@ -20,7 +20,7 @@ const BATCH_MS = 10;
 /** Runs the task that the command outside asks for, sends back its messages and its result, and exits. */
 export function serveTasks(tasks: readonly ControllerTask[], openTarget: (plan: StoredPlan) => Promise<Target>): void {
   allowListenersForAllNodes();
-  noticeStalls();
+  noticeStalls('controller');
   for (const stream of [process.stdout, process.stderr]) filterWrites(stream);
   const abort = new AbortController();
   const batch: string[] = [];

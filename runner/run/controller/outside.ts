@@ -8,6 +8,7 @@ import { jsonOf, parseJson } from '../../../src/history/json.js';
 import { knownSecrets } from '../../../src/secrets/known.js';
 import { pluginsInUse } from '../../registry/registered.js';
 import { packageFolder } from '../../shared/package-folder.js';
+import { LAST_WORDS_FD, nativeBlockError } from '../../shared/stalls/succession.js';
 import type { Target } from '../target.js';
 import {
   packError,
@@ -53,10 +54,14 @@ export async function runInController<Input extends TaskInput, Message, Result>(
   // Detached, so that Ctrl-C reaches only this process, which passes it on.
   const child = spawn(launch.argv[0], launch.argv.slice(1), {
     env: { ...process.env, ...launch.env },
-    stdio: ['ignore', output, output, 'ipc'],
+    stdio: ['ignore', output, output, 'ipc', 'pipe'],
     detached: true,
   });
   if (launch.onOutput !== undefined) readOutput(child, launch.onOutput);
+  let lastWords = '';
+  child.stdio[LAST_WORDS_FD]
+    ?.on('data', (bytes: Buffer) => (lastWords += bytes.toString()))
+    .on('error', () => undefined);
   // Sending fails only if the controller has ended, which is reported below.
   const send = (message: ToController): void => void child.send(jsonOf(message), () => undefined);
   const abort = (): void => send({ abort: packError(signal.reason) });
@@ -83,6 +88,7 @@ export async function runInController<Input extends TaskInput, Message, Result>(
   send({ task: task.name, input, plugins: pluginsInUse() });
   signal.addEventListener('abort', abort);
   await once(child, 'close').finally(() => signal.removeEventListener('abort', abort));
+  if (end === undefined && lastWords !== '') throw nativeBlockError(lastWords);
   if (end === undefined)
     throw new FaultlineError(
       'controller-lost',

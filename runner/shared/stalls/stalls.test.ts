@@ -18,7 +18,12 @@ it('fails the inner work, so that the command can go on', async () => {
 
 it('ends the run and removes its nodes, and fails it even if it then has a result', async () => {
   const lost = Promise.withResolvers<unknown>();
-  const cluster: OpenCluster = { lose: lost.resolve, remove: vi.fn(async () => void openClusters.delete(cluster)) };
+  const cluster: OpenCluster = {
+    provider: 'local',
+    runId: 'run',
+    lose: lost.resolve,
+    remove: vi.fn(async () => void openClusters.delete(cluster)),
+  };
   openClusters.add(cluster);
   const run = unlessStalled(() => lost.promise);
   reportStall(stall);

@@ -7,13 +7,14 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { getCallSites } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { openClusters } from '../../../src/control/open-clusters.js';
+import { openClusters, openingListeners } from '../../../src/control/open-clusters.js';
 import { FaultlineError } from '../../../src/errors.js';
 import { stretched, timeoutHint } from '../../../src/time/timeout-factor.js';
 import { packageFolder } from '../package-folder.js';
 import { describeFrame, foreignCall, type Frame } from './frames.js';
-import { BEAT_MS, type Beat } from './protocol.js';
+import { BEAT_MS, type Beat, type Start, type Watched } from './protocol.js';
 import { isAtWork, isWindingDown, reportEmptyLoop, reportStall } from './stalls.js';
+import type { Affairs } from './succession.js';
 
 /** How long the thread may be blocked while nodes are up, and otherwise, when a build or a check may need the time. */
 const LIMIT_MS = { withNodes: 60_000, without: 180_000 };
@@ -21,12 +22,22 @@ const LIMIT_MS = { withNodes: 60_000, without: 180_000 };
 const WINDING_DOWN_MS = 2000;
 const BLOCKING_CALLS = ['spawnSync', 'execSync', 'execFileSync'] as const;
 const MAX_FRAMES = 200;
+const MAX_NAME = 64;
+/** A native call gets this many times the limit. faultline's own may need long, as for the JSON of a large history. */
+const NATIVE = { ofUser: 1.25, ofAnyone: 3 };
 
 let state: 'forbidden' | 'allowed' | 'watching' = 'forbidden';
+let start: Start | undefined;
+let watcher: Worker | undefined;
+let called: Uint8Array | undefined;
+/** What the watching thread does not know yet. */
+let news: Affairs = {};
 
 /** For a process that is faultline's own, and passes its uncaught errors to `handleStrayError`. */
-export function noticeStalls(): void {
+export function noticeStalls(role: 'command' | 'controller'): void {
   state = 'allowed';
+  const argv = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
+  if (role === 'command') start = { argv, environment: { ...process.env } };
   process.on('beforeExit', reportEmptyLoop);
 }
 
@@ -36,13 +47,48 @@ export function watchThread(): void {
   state = 'watching';
   for (const name of BLOCKING_CALLS) limitBlockingCall(name);
   syncBuiltinESMExports();
-  const watcher = new Worker(join(packageFolder(), 'dist/bundle/thread-watch.js'), { execArgv: [] });
+  called = new Uint8Array(new SharedArrayBuffer(MAX_NAME + 1));
+  const workerData: Watched = { start, called };
+  watcher = new Worker(join(packageFolder(), 'dist/bundle/thread-watch.js'), { execArgv: [], workerData });
   // A Node.js without an inspector must do without it.
   watcher.on('error', () => undefined).unref();
-  const beat = (): void =>
-    watcher.postMessage({ limitMs: limitMs(), fatalMs: isAtWork() ? 3 * usualLimitMs() : Infinity } satisfies Beat);
   beat();
   setInterval(beat, BEAT_MS).unref();
+  openingListeners.add(beat);
+}
+
+/** Leaves word for a successor. See succession.ts. */
+export function leaveWord(affairs: Affairs): void {
+  news = { ...news, ...affairs };
+  beat();
+}
+
+/** Calls a function of the user's, so that it can be named if it blocks in a native call before its first `await`. */
+export function callNamed<T>(name: string, call: () => T): T {
+  if (called === undefined) return call();
+  const length = Math.min(name.length, MAX_NAME);
+  for (let i = 0; i < length; i++) called[i] = name.charCodeAt(i);
+  called[length] = 0;
+  try {
+    return call();
+  } finally {
+    called[0] = 0;
+  }
+}
+
+function beat(): void {
+  if (watcher === undefined) return;
+  // A call that was ended by force has left its name.
+  called?.fill(0);
+  const nativeMs = isAtWork() ? usualLimitMs() : Infinity;
+  const clusters = [...openClusters].map(({ provider, runId }) => ({ provider, runId }));
+  watcher.postMessage({
+    limitMs: limitMs(),
+    fatalMs: NATIVE.ofAnyone * nativeMs,
+    fatalInCallMs: NATIVE.ofUser * nativeMs,
+    affairs: { ...news, clusters },
+  } satisfies Beat);
+  news = {};
 }
 
 /** Ends the work in progress, and returns its error. */
