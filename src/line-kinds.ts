@@ -2,6 +2,7 @@
 
 const SELF_FENCING = /\b(self[- ]fenc(e|ed|ing)|fenc(e|ed|ing) (itself|myself|this node)|(was|is|been) fenced)\b/i;
 const PORT_IN_USE = /address already in use|\bEADDRINUSE\b/i;
+const DISK_TROUBLE = /no space left|disk (is )?full|input\/output error|\be(nospc|io)\b/i;
 
 /** These kinds decide whether a death shows a bug, so they must not match what a healthy program prints. */
 const PROOF = {
@@ -17,8 +18,13 @@ const PROOF = {
     /(^|: line \d+: +\d+ |Python error: )(Segmentation fault|Bus error|Illegal instruction)( {2}| \(core|$)/,
     /\bcode=(killed|dumped), status=(4|7|8|11)\//,
   ],
-  /** supervisord's word that a child has ended. The lines above it say why. */
-  childExit: [/\bexited: \S+ \((?:exit status (?<code>\d+)|terminated by (?<signal>SIGABRT).*); not expected\)/],
+  /** The word of supervisord or gunicorn that a child has ended. The lines above it say why. */
+  childExit: [
+    /\bexited: \S+ \((?:exit status (?<code>\d+)|terminated by (?<signal>SIGABRT).*); not expected\)/,
+    /\bWorker \(pid:\d+\) exited with code (?<code>\d+)/,
+  ],
+  /** The last line of a process that an uncaught error has ended. */
+  lastLine: [/^Node\.js v[\d.]+$/],
   /** A thread or a request has died, and its process may live. */
   threadDeath: [/^(thread .* panicked at |Exception in thread )|\bhttp2?: panic serving /],
   /** A program may survive these lines, so they show a crash only together with its exit. */
@@ -50,14 +56,19 @@ const PROOF = {
   ],
   selfFencing: [SELF_FENCING],
   portInUse: [PORT_IN_USE],
+  /** What a pause or a wrong clock can take from a node. */
+  expiry: [SELF_FENCING, /\b(lease|leadership|election|quorum|majority|expir|heartbeat|watchdog|stall)/i],
+  delay: [/\b(tim(e|ing)|deadline|paus|suspend|froze|clock|tick|late\b|too long)/i],
+  diskTrouble: [DISK_TROUBLE],
   /** The message is about a peer, the network or the disk. That excuses nothing without a fault that fits. */
   blame: [
     SELF_FENCING,
     PORT_IN_USE,
+    DISK_TROUBLE,
     /\b(quorum|majority)\b|\blost (the |its |our )?(lease|leadership|lock)\b|(lease|leadership|election) lost\b/i,
     /\b(lease|session) (has )?expired\b|\bremoved from (the )?cluster\b/i,
     /no such host|no route to host|server misbehaving|name resolution|lookup address/i,
-    /\be(conn(refused|reset|aborted)|pipe|timedout|(host|net)unreach|notfound|ai_again|nospc|io)\b/i,
+    /\be(conn(refused|reset|aborted)|pipe|timedout|(host|net)unreach|notfound|ai_again)\b/i,
     /(Connect(ion)?\w*|Socket|Network\w*|Timeout|Communications|UnknownHost)(Error|Exception)|\bgaierror\b/,
     /\b(connection|socket|client)\b.{0,30}\b(refused|reset|closed|lost|terminated|ended)\b/i,
     /\b(connection|socket|client)\b.{0,30}\b(failed|aborted|broken|error|hang up)\b/i,
@@ -67,7 +78,7 @@ const PROOF = {
     /\b(service|server|peer|cluster|database|code =)( is)? ?unavailable/i,
     /(host|peer|is) unreachable|\w tcp \S+:\d|": EOF/i,
     /gone away|system is (starting|shutting)|is loading|\{(error,)?(timeout|closed|nodedown|noconnection)\b/i,
-    /fetch failed|failed to boot|no space left|disk (is )?full|input\/output error/i,
+    /fetch failed|failed to boot/i,
   ],
 } as const;
 

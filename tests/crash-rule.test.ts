@@ -91,6 +91,13 @@ describe('an exit', () => {
       expect(exit(code, earlier + output).showsBug, earlier).toBe(false);
   });
 
+  it('is told from an orderly one if it blames its surroundings in a panic', () => {
+    const { code, output } = sample('go-pipe');
+    expect(exit(code, output).isUncaught).toBe(true);
+    expect(exit(code, output, { countsOnRestarts: true }).isUncaught).toBeUndefined();
+    expect(exit(1, 'FATAL broken pipe').isUncaught).toBeUndefined();
+  });
+
   const UNCAUGHT = ['java-state', 'node-type', 'go-panic', 'rust-index', 'python-index', 'python-during'];
 
   it.each(UNCAUGHT)('of %s shows a bug if more lines follow', (name) => {
@@ -156,6 +163,8 @@ describe('the log of a node that goes on', () => {
     ['go-panic', /^INVALID panic: log not found/],
     ['go-repanic', /^INVALID panic: log not found/],
     ['go-recover-panic', /^INVALID panic: log not found/],
+    ['node-type', /^INVALID TypeError: Cannot read properties of null/],
+    ['node-handled', /^VALID/],
     ['go-recover', /^warning/],
     ['rust-thread', /^warning/],
     ['java-thread', /^warning/],
@@ -175,6 +184,7 @@ describe('the log of a node that goes on', () => {
     ['store.service: Main process exited, code=killed, status=11/SEGV', true],
     ['WARN exited: store (terminated by SIGKILL; not expected)', false],
     ['WARN exited: store (exit status 1; not expected)', true],
+    ['[ERROR] Worker (pid:15612) exited with code 1', true],
     ['installed a handler for SIGSEGV', false],
   ])('with the line "%s" shows a crash: %s', async (line, isCrash) => {
     expect((await judged(line)).startsWith('INVALID')).toBe(isCrash);

@@ -109,6 +109,11 @@ describe('a server without logPatterns', { timeout: 120_000 }, () => {
     expect(ran).toMatchObject({ verdict: 'invalid', headline: 'n1 logged "panic: nil map".' });
   });
 
+  it('is INVALID if it reports a full disk that has room', async () => {
+    const ran = await test(5, "console.log('write wal: no space left on device'), process.exit(1)");
+    expect(ran).toMatchObject({ verdict: 'invalid', headline: 'n1 exited: "write wal: no space left on device".' });
+  });
+
   it('is INVALID if it blames its surroundings, although there was no fault', async () => {
     const ran = await test(5, "console.log('panic: lost the lease'), process.exit(2)");
     expect(ran).toMatchObject({ verdict: 'invalid', headline: 'n1 exited: "panic: lost the lease".' });

@@ -51,7 +51,7 @@ export interface CrashRule extends LogPatterns {
   readonly wasQuiet?: boolean;
 }
 
-type Plea = Pick<ExitNote, 'mayBeDeliberate' | 'blamesSurroundings'>;
+type Plea = Pick<ExitNote, 'mayBeDeliberate' | 'blamesSurroundings' | 'isUncaught'>;
 
 export function describeExit(exit: UnexpectedExit, rule: CrashRule = {}): ExitNote {
   const { logPatterns = [], ignoredLogPatterns = [], wasQuiet = false } = rule;
@@ -98,7 +98,10 @@ export function pleaOf({ reason, own }: Report): Plea {
 
 function pleaOfCrash(report: Report, { how }: Ending, { countsOnRestarts }: CrashRule): Plea {
   const isUncaughtError = !FATAL_SIGNALS.includes(how) && !isLine(report.reason, 'accident', 'slip');
-  return { ...(countsOnRestarts === true && isUncaughtError && { mayBeDeliberate: true }), ...pleaOf(report) };
+  const plea = pleaOf(report);
+  if (!isUncaughtError) return plea;
+  if (countsOnRestarts === true) return { mayBeDeliberate: true, ...plea };
+  return plea.mayBeDeliberate === true ? { ...plea, isUncaught: true } : plea;
 }
 
 function lastMessages(lines: readonly string[]): readonly string[] {

@@ -90,6 +90,8 @@ export interface ExitNote {
   readonly mayBeDeliberate?: true;
   /** Set if its own message is about a peer, the network or the disk. */
   readonly blamesSurroundings?: true;
+  /** Set if that message is an uncaught error or a panic, of a program that is not meant to end like that. */
+  readonly isUncaught?: true;
   /** The first line of its last output that says why. */
   readonly line?: string;
   /** Its last lines, if it was starting again after a crash at a point. */
@@ -345,7 +347,7 @@ export function restartNote(op: Op): RestartNote['node'] | undefined {
 
 export function exitNote(op: Op): ExitNote | undefined {
   if (!isMonitorNote(op, 'exit')) return undefined;
-  const { node, how, isCrash, mayBeDeliberate, blamesSurroundings, line, failedStart } = fieldsOf(op.value);
+  const { node, how, isCrash, mayBeDeliberate, blamesSurroundings, isUncaught, line, failedStart } = fieldsOf(op.value);
   if (typeof node !== 'string' || typeof how !== 'string') return undefined;
   return {
     node,
@@ -353,6 +355,7 @@ export function exitNote(op: Op): ExitNote | undefined {
     isCrash: isCrash === true,
     ...(mayBeDeliberate === true && { mayBeDeliberate }),
     ...(blamesSurroundings === true && { blamesSurroundings }),
+    ...(isUncaught === true && { isUncaught }),
     ...(typeof line === 'string' && { line }),
     ...(typeof failedStart === 'string' && { failedStart }),
   };

@@ -30,9 +30,11 @@ function fault(nemesis: string, kind: string, more = {}): Event[] {
   return steps.map(([s, type, f, value]) => ({ time: s * 1e9, process: `nemesis/${nemesis}`, type, f, value }));
 }
 
-function check(...events: Event[]) {
+const check = (...events: Event[]) => checkOn(3, ...events);
+
+function checkOn(nodes: number, ...events: Event[]) {
   const ops = [LOAD, ...events].sort((a, b) => a.time - b.time).map((event, index) => ({ ...event, index }));
-  const [checker] = crashCheckers({ ...OLD_PLAN, checksCrashes: true, known: ['log.c:12'] });
+  const [checker] = crashCheckers({ ...OLD_PLAN, nodes, checksCrashes: true, known: ['log.c:12'] });
   return checker!.check(History.from(ops), {} as CheckContext);
 }
 
@@ -90,6 +92,13 @@ describe('the checker of crashes', () => {
     const { anomalies, details } = await check(...fault('kill', 'one', { point }), ...starts);
     expect(details?.['cause']).toMatch(/^At 11.00 s, n1 was crashed [^.]*\. Its next start failed at 12.00 s\.$/);
     expect(anomalies[0]?.advice).toMatch(/^A node must be able to start .* folder nodes\/n1\/log\/\.$/);
+  });
+
+  it('says that a node has exceeded its memory limit, unless a fault of the memory explains that', async () => {
+    const exit = crash(15, '', { how: 'out of memory', line: undefined });
+    const { anomalies } = await check(...fault('pause', 'one'), exit);
+    expect(anomalies[0]?.brief).toBe('n1 ran out of its memory limit, and the kernel killed it.');
+    expect((await check(...fault('memory', 'one'), exit)).valid).toBe(true);
   });
 
   it('does not count a declared exit', async () => {
@@ -174,6 +183,28 @@ describe('an exit that may be deliberate', () => {
   ])('is a finding %s', async (_, events) => {
     const { valid, anomalies } = await check(...events);
     expect([valid, anomalies[0]?.brief]).toEqual([false, expect.stringMatching(/^n1 exited: /)]);
+  });
+
+  const panic = (s: number, line: string) => exit(s, { line, blamesSurroundings: true, isUncaught: true });
+  const silent = (how: string) => exit(15, { how, line: undefined });
+  const CLOCK = fault('clock', 'bump');
+  const PAUSE = fault('pause', 'one');
+
+  it.each<[string, number, Event[], boolean]>([
+    ['a lost connection during a partition', 3, [...PARTITION, panic(15, 'connection reset')], true],
+    ['a lost connection after writes', 3, [...KILL_OF_N2, ...write(30, 'n1'), panic(40, 'connection reset')], false],
+    ['a lost connection under a wrong clock', 3, [...CLOCK, panic(15, 'connection reset')], false],
+    ['a lost lease under a wrong clock', 3, [...CLOCK, panic(15, 'lost the lease')], true],
+    ['an orderly exit under a wrong clock', 3, [...CLOCK, exit(15)], true],
+    ['a lost connection after a pause', 1, [...PAUSE, panic(20, 'connection reset')], false],
+    ['a lost connection after a disk fault', 1, [...fault('disk', 'slow-fsync'), panic(24, 'timed out')], false],
+    ['a full disk after a disk fault', 1, [...fault('disk', 'full-disk'), panic(24, 'no space left')], true],
+    ['a watchdog after a pause', 1, [...PAUSE, exit(20, { line: 'FATAL the watchdog has fired' })], true],
+    ['an unrelated error after a pause', 1, [...PAUSE, exit(20, { line: 'FATAL index 61 is beyond the log' })], false],
+    ['a silent failure during a pause', 1, [...PAUSE, silent('exit code 1')], true],
+    ['a silent success during a pause', 1, [...PAUSE, silent('exit code 0')], false],
+  ])('needs a fault that fits: %s, with %i nodes', async (_, nodes, events, isExcused) => {
+    expect((await checkOn(nodes, ...events)).valid).toBe(isExcused);
   });
 
   it('does not excuse a crash', async () => {

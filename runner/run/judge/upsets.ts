@@ -9,7 +9,7 @@ import { OUTCOME } from '../../../src/history/table/index.js';
 import { isLine } from '../../../src/line-kinds.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import type { Plan } from '../../store/schema.js';
+import { instancesOf, type Plan } from '../../store/schema.js';
 
 /** A program may take this long to notice a loss and to shut down, and may serve meanwhile. */
 const GRACE_NS = 5 * NS_PER_S;
@@ -17,7 +17,9 @@ const GRACE_NS = 5 * NS_PER_S;
 export const AFTERMATH_NS = 60 * NS_PER_S;
 
 /** An exit that may be deliberate. */
-export interface Departure extends Pick<ExitNote, 'node' | 'line' | 'blamesSurroundings'> {
+export interface Departure extends Pick<ExitNote, 'node' | 'line' | 'blamesSurroundings' | 'isUncaught'> {
+  /** Also its `line`, if it gave no reason. */
+  readonly how?: string;
   /** Undefined if it is not known. */
   readonly time: number | undefined;
   /** Set if only a child has exited. It may need another program of its own node. */
@@ -32,20 +34,34 @@ interface Upset {
   readonly only?: readonly string[];
   /** Set if it ended their programs, so that the next ones have lost nothing. */
   readonly isStop?: boolean;
+  /** What it can take from a node. Undefined if that may be anything. */
+  readonly takes?: readonly Loss[] | undefined;
 }
+
+type Loss = 'peers' | 'time' | 'disk';
+
+/** The first row with a capability that a nemesis needs applies to its faults. */
+const LOSSES: readonly (readonly [capability: string, losses: readonly Loss[]])[] = [
+  ['disk-damage', ['peers', 'disk']],
+  ['pause', ['peers', 'time']],
+  ['clock', ['time']],
+];
 
 export class Upsets {
   readonly #history: AnalyzedHistory;
   readonly #upsets: SpanIndex<Upset>;
   readonly #exits: SpanIndex<{ readonly node: string; readonly time: number }>;
+  readonly #plan: Plan;
 
-  constructor({ nemesisTraits }: Plan, history: AnalyzedHistory) {
+  constructor(plan: Plan, history: AnalyzedHistory) {
+    const { nemesisTraits } = plan;
     const faults = history.faults.filter(({ nemesis }) => nemesisTraits?.[nemesis]?.hitsClients !== true);
-    const upsets = [...faults.map((fault) => upsetOf(fault, history)), ...besidesFaults(history)];
+    const upsets = [...faults.map((fault) => upsetOf(fault, plan, history)), ...besidesFaults(history)];
     const exits = history.notes.flatMap((op) => {
       const note = exitNote(op);
       return note === undefined ? [] : { node: note.node, time: op.time };
     });
+    this.#plan = plan;
     this.#history = history;
     this.#upsets = new SpanIndex(upsets, ({ from, to }) => [from, to + AFTERMATH_NS]);
     this.#exits = new SpanIndex(exits, ({ time }) => [time, time]);
@@ -53,13 +69,29 @@ export class Upsets {
 
   explain(departure: Departure): boolean {
     const { time } = departure;
-    const explains = (upset: Upset): boolean => concerns(upset, departure) && !this.#hasPassed(upset, departure);
+    const explains = (upset: Upset): boolean =>
+      concerns(upset, departure) && this.#fits(upset, departure) && !this.#hasPassed(upset, departure);
     return this.#upsets.some(time ?? 0, time ?? Infinity, explains);
   }
 
-  /** Whether the run shows that an upset no longer mattered. A node that names its loss is believed for longer. */
-  #hasPassed({ to, only }: Upset, { node, time, blamesSurroundings }: Departure): boolean {
-    if (time === undefined || time <= to + GRACE_NS || blamesSurroundings === true) return false;
+  /** Whether an upset takes something that the node had, and whose loss it may have meant. */
+  #fits({ takes }: Upset, { how, line, isUncaught, isChild }: Departure): boolean {
+    const isOrderly = isUncaught !== true;
+    // The only node of a project may need a service that is no node.
+    const hasPeers = this.#plan.nodes > 1 || (isOrderly && (isChild === true || instancesOf(this.#plan) !== undefined));
+    const mayBeWatchdog = line === how ? how !== 'exit code 0' : isLine(line, 'delay');
+    const mayMiss: Readonly<Record<Loss, boolean>> = {
+      peers: hasPeers || isLine(line, 'portInUse'),
+      time: isLine(line, 'expiry') || (isOrderly && (hasPeers || mayBeWatchdog)),
+      disk: isOrderly || isLine(line, 'diskTrouble'),
+    };
+    return takes?.some((loss) => mayMiss[loss]) ?? true;
+  }
+
+  /** Whether the run shows that an upset no longer mattered. An orderly exit that names its loss is believed longer. */
+  #hasPassed({ to, only }: Upset, { node, time, blamesSurroundings, isUncaught }: Departure): boolean {
+    if (time === undefined || time <= to + GRACE_NS) return false;
+    if (blamesSurroundings === true && isUncaught !== true) return false;
     const later: Span = [to + GRACE_NS, time];
     const hasExited = (name: string): boolean => this.#exits.some(to, time - 1, (exit) => exit.node === name);
     const wasStopped = this.#upsets.some(
@@ -87,9 +119,12 @@ export class Upsets {
   }
 }
 
-function upsetOf(fault: RecordedFault, history: AnalyzedHistory): Upset {
-  const { harm, targets, to, race } = fault;
-  const span = { from: history.onsetOf(fault), to };
+function upsetOf(fault: RecordedFault, { nemesisTraits }: Plan, history: AnalyzedHistory): Upset {
+  const { nemesis, harm, targets, to, race } = fault;
+  const needs = nemesisTraits?.[nemesis]?.needs ?? [];
+  const [, losses] = LOSSES.find(([capability]) => needs.includes(capability)) ?? [];
+  const takes = harm.part === 'links' ? (['peers'] as const) : losses;
+  const span = { from: history.onsetOf(fault), to, takes: race === undefined ? takes : undefined };
   if (harm.part !== 'programs' || race !== undefined || targets.length === 0) return span;
   // The exit that the error of a file allows has no note, and the fault then stops the program.
   return { ...span, only: targets, isStop: harm.state === 'killed' || isFileError(fault) };

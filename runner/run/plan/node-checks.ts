@@ -28,7 +28,7 @@ export function withCrashCheck(plan: Plan, { system, traits }: Target): Plan {
   const logPatterns = {
     found: plan.logPatterns?.found ?? [],
     ignored: system.ignoredLogPatterns?.map(storedPattern) ?? [],
-    deaths: patternsOf('death', 'childExit', 'threadDeath').map(storedPattern),
+    deaths: patternsOf('death', 'childExit', 'lastLine', 'threadDeath').map(storedPattern),
   };
   return { ...plan, checksCrashes: true, logPatterns };
 }
