@@ -33,7 +33,7 @@ export function realClock(): Clock {
     wallMs: () => wallClock().getTime(),
     sleep,
     after: (ms, run) => {
-      const timeout = setTimeout(run, ms).unref();
+      const timeout = setTimeout(run, Math.max(0, ms)).unref();
       return () => clearTimeout(timeout);
     },
     within,
@@ -54,10 +54,13 @@ function sleep(ms: number, signal?: AbortSignal): Promise<void> {
       clearRealTimeout(timer);
       reject(signal?.reason as Error);
     };
-    const timer = setRealTimeout(() => {
-      signal?.removeEventListener('abort', abort);
-      resolve();
-    }, ms);
+    const timer = setRealTimeout(
+      () => {
+        signal?.removeEventListener('abort', abort);
+        resolve();
+      },
+      Math.max(0, ms),
+    );
     signal?.addEventListener('abort', abort, { once: true });
   });
 }

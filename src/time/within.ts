@@ -19,7 +19,7 @@ export function within(timeoutMs: number, ...signals: readonly AbortSignal[]): A
     for (const signal of signals) unfollow(signal, deadline);
     if (!deadline.signal.aborted) deadline.abort(timeoutError(limitMs));
   };
-  setTimeout(expire, limitMs).unref();
+  setTimeout(expire, Math.max(0, limitMs)).unref();
   return deadline.signal;
 }
 
