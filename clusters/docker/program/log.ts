@@ -13,6 +13,11 @@ const LOG_GRACE_MS = 2000;
 const AGAIN_MS = 500;
 /** The longest line that is held back until it is complete. */
 const LINE_LENGTH = 1 << 20;
+/** The engine cuts a long line into entries of 16 KiB, and `tail` counts those. This many cannot take much memory. */
+const FIRST_ENTRIES = 200;
+/** The most of a log that is decoded. A cut may fall into a secret, so the start of the rest is dropped too. */
+const MOST = { bytes: 8 << 20, droppedLength: 8192 };
+const NEWLINE = 0x0a;
 
 export interface LogFormat {
   /** The output of a container with a terminal comes without frames. */
@@ -26,11 +31,21 @@ export async function readLog(
   container: Docker.Container,
   { tty, redact, since = '0', tail = LOOK_BACK.lines }: LogFormat & { readonly since?: string; readonly tail?: number },
 ): Promise<string> {
-  const options = { stdout: true, stderr: true, follow: false, tail, since: since as unknown as number } as const;
-  const raw = await withDeadline('reading the log', container.logs(options));
-  const text = String(tty === true ? raw : demultiplexed(raw)).trimEnd();
-  return redact?.(text) ?? text;
+  const options = { stdout: true, stderr: true, follow: false, since: since as unknown as number } as const;
+  const last = async (entries: number): Promise<Buffer> => {
+    const raw = await withDeadline('reading the log', container.logs({ ...options, tail: entries }));
+    if (tty !== true) return demultiplexed(raw);
+    // dockerode parses an answer that happens to be JSON.
+    return Buffer.isBuffer(raw) ? raw : Buffer.from(String(raw));
+  };
+  const end = await last(Math.min(tail, FIRST_ENTRIES));
+  // Few lines mean that the log is short, or that its last lines are long enough by themselves.
+  const bytes = tail > FIRST_ENTRIES && lineCount(end) > FIRST_ENTRIES / 2 ? await last(tail) : end;
+  const text = bytes.subarray(-MOST.bytes).toString().trimEnd();
+  return (redact?.(text) ?? text).slice(bytes.length > MOST.bytes ? MOST.droppedLength : 0);
 }
+
+const lineCount = (bytes: Buffer): number => bytes.reduce((count, byte) => count + Number(byte === NEWLINE), 0);
 
 /**
  * Appends a container's output to a file. `over` resolves when the container exits, or rejects to stop at once. A
