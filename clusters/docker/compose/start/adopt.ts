@@ -66,7 +66,7 @@ export async function adoptCopy(
   copy.logs.runDir = request.runDir;
   const watching = new AbortController();
   context.defer('stop', async () => watching.abort());
-  void starter.setup.watchLateJobs(context.onLost, watching.signal, hasFaults);
+  void starter.setup.watchLateJobs(context.onLost, watching.signal);
 
   request.waiting?.('the connections to the nodes');
   const report = hasFaults ? await reportOf(engine, image, signal) : undefined;

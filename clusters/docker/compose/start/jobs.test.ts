@@ -5,13 +5,13 @@ import { SetupWatcher } from './jobs.js';
 import type { Source } from '../choose/source.js';
 
 it.each([
-  ['job', ['kill'], { ExitCode: 0 }, 'lost'],
-  ['job', ['kill'], { Running: true, command: 'sleep infinity' }, 'lost'],
-  ['job', ['kill'], { Running: true, command: 'psql' }, 'nothing'],
-  ['maybe', [], { ExitCode: 0 }, 'lost'],
-  ['maybe', ['kill'], { ExitCode: 0 }, 'warning'],
-  ['maybe', [], { ExitCode: 1 }, 'nothing'],
-])('reacts to a %s that outlasts the wait, with the faults %j and then %j: %s', async (kind, needs, end, reaction) => {
+  ['job', { ExitCode: 0 }, 'lost'],
+  ['job', { ExitCode: 1 }, 'lost'],
+  ['job', { Running: true, command: 'sleep infinity' }, 'lost'],
+  ['job', { Running: true, command: 'psql' }, 'nothing'],
+  ['maybe', { ExitCode: 0 }, 'lost'],
+  ['maybe', { ExitCode: 1 }, 'nothing'],
+])('reacts to a %s that outlasts the wait, and then has %j: %s', async (kind, end, reaction) => {
   let State: { Running?: boolean; command?: string } = { Running: true, command: 'psql' };
   const Config = { Labels: { 'com.docker.compose.service': 'seed' } };
   const info = () =>
@@ -34,7 +34,6 @@ it.each([
 
   State = { Running: false, ...end };
   const onLost = vi.fn();
-  await watcher.watchLateJobs(onLost, over.signal, needs.length > 0);
-  const warns = watcher.warnings.some((warning) => warning.startsWith('seed finished only during the test'));
-  expect(onLost.mock.calls.length > 0 ? 'lost' : warns ? 'warning' : 'nothing').toBe(reaction);
+  await watcher.watchLateJobs(onLost, over.signal);
+  expect(onLost.mock.calls.length > 0 ? 'lost' : 'nothing').toBe(reaction);
 });

@@ -60,28 +60,32 @@ export class SetupWatcher {
   }
 
   /** A job that finishes during the test may have reset the data, so the run then proves nothing. */
-  async watchLateJobs(onLost: (error: FaultlineError) => void, signal: AbortSignal, hasFaults: boolean): Promise<void> {
+  async watchLateJobs(onLost: (error: FaultlineError) => void, signal: AbortSignal): Promise<void> {
     while (this.#endless.size > 0 && !signal.aborted) {
       for (const [id, worker] of this.#endless) {
-        const service = await this.#finishedService(id);
+        const service = await this.#finishedService(id, worker);
         if (service === undefined || signal.aborted) continue;
         this.#endless.delete(id);
         const message = `${service} finished only during the test, and may have changed the database`;
-        const hint = `To wait for it, ${addSetting(`alsoStart = ['${service}']`, this.source.deployment)}`;
-        // A fault may also end an application.
-        if (worker === 'maybe' && hasFaults) this.#warn(`${message}. ${hint}`);
-        else onLost(new FaultlineError('late-job', message, { kind: 'usage', hint }));
+        const hint =
+          `To wait for it, ${addSetting(`alsoStart = ['${service}']`, this.source.deployment)}\n  ` +
+          'If the nodes do not need it, list it in leaveOut instead.';
+        onLost(new FaultlineError('late-job', message, { kind: 'usage', hint }));
       }
       await this.request.clock.sleep(LATE_POLL_MS, signal).catch(() => undefined);
     }
   }
 
-  /** Returns the service of a container if that has ended without an error, or has gone to sleep for good. */
-  async #finishedService(id: string): Promise<string | undefined> {
+  /**
+   * Returns the service of a container if that has ended, or has gone to sleep for good. A job that fails may have done
+   * half of its work, unless it has always failed. Any other service may just have lost its connection.
+   */
+  async #finishedService(id: string, worker: Worker): Promise<string | undefined> {
     const { docker } = this.source.engine;
     const info = await inspect(docker, id).catch(() => undefined);
     if (info === undefined) return undefined;
-    if (!info.State.Running) return hasEndedWell(info) ? serviceOf(info) : undefined;
+    const mayHaveWorked = hasEndedWell(info) || (worker === 'job' && info.RestartCount === 0);
+    if (!info.State.Running) return mayHaveWorked ? serviceOf(info) : undefined;
     const main = await mainProcessOf(docker.getContainer(id), info.State.Pid);
     return main !== undefined && isIdle(main, FOREVER_MS) ? serviceOf(info) : undefined;
   }

@@ -1,5 +1,5 @@
 import { flattened, hasScript, isIdle, sleepMsOf, watchesFiles, worksBesideServer, type Process } from './activity.js';
-import { unstretched } from '../../../../src/internal.js';
+import { PATIENCE_MS, unstretched } from '../../../../src/internal.js';
 
 /**
  * Who may be setting the nodes up: a `job`, a service that `maybe` is one, or the entry point of a `node`. A `watcher`
@@ -21,7 +21,7 @@ export interface Sighting {
 
 /** How long it may show nothing new, how long it may take in all, and which sleep means "forever". */
 const PATIENCE: Readonly<Record<Worker, { quietMs: number; totalMs: number; longMs: number }>> = {
-  job: { quietMs: 60_000, totalMs: 300_000, longMs: 180_000 },
+  job: { quietMs: PATIENCE_MS, totalMs: 300_000, longMs: 180_000 },
   maybe: { quietMs: 30_000, totalMs: 150_000, longMs: 120_000 },
   node: { quietMs: 12_000, totalMs: 60_000, longMs: 30_000 },
   watcher: { quietMs: 4000, totalMs: 30_000, longMs: 30_000 },
