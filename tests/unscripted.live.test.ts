@@ -62,7 +62,7 @@ async function test(client: Client) {
     ...['--nodes', '1', '--seed', '1', '--results', join(folder, name), '--nemesis', client.nemesis ?? 'none'],
     ...(client.nemesis === undefined ? ['--time', '1s'] : ['--time', '4s', '--fault-length', '300ms']),
   );
-  return { exitCode, output: stderr.replaceAll(/\s+/g, ' ') };
+  return { exitCode, output: stderr.replaceAll(/\s+/g, ' '), stored: join(folder, name, 'latest') };
 }
 
 const HIDES = { dequeue: 'return ask().catch(() => null);' };
@@ -83,8 +83,7 @@ describe.concurrent('a client', { timeout: 120_000 }, () => {
       expect(exitCode, output).toBe(EXIT.valid);
     });
 
-  refused('its dequeue hides errors', { workload: 'queue', bodies: HIDES }, 'dequeue hides errors');
-  refused("a file's dequeue does", { workload: 'queue', bodies: HIDES, isFile: true }, 'dequeue hides errors');
+  refused("a file's dequeue hides errors", { workload: 'queue', bodies: HIDES, isFile: true }, 'dequeue hides errors');
   refused(
     'its dequeue hides only timeouts',
     { workload: 'queue', nemesis: 'pause', bodies: { dequeue: 'return Promise.race([ask(), sleep(500, null)]);' } },
@@ -148,6 +147,14 @@ describe.concurrent('a client', { timeout: 120_000 }, () => {
     { workload: 'lock', bodies: { acquire: `if (!(await ask())) throw failed('held');` } },
     LONG,
   );
+
+  it('is refused even after a violation, which a later check does not count either', async ({ expect }) => {
+    const dequeue = 'await ask().catch(() => null); return null;';
+    const { exitCode, output, stored } = await test({ workload: 'queue', bodies: { dequeue } });
+    expect(output).toContain('dequeue hides errors');
+    expect(output).not.toContain('INVALID');
+    expect([exitCode, (await faultline('check', stored)).exitCode]).toEqual([EXIT.usage, EXIT.unknown]);
+  });
 
   it('gets its verdict if its server should be durable, but is not', LONG, async ({ expect }) => {
     const { exitCode, output } = await test({ workload: 'seats', inMemory: true, durable: true, nemesis: 'kill' });

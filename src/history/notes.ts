@@ -213,6 +213,9 @@ export const DIRTY_READS = 'dirty-reads';
 /** The runner's note that calls fail because of the client's own state. Its value is the evidence, in words. */
 export const STUCK_CLIENT = 'stuck-client';
 
+/** The runner's note of a mistake in the client that has shown only after the history's last call. */
+export const REFUSED_CLIENT = 'refused-client';
+
 /** The runner's note of a line that a workload has for the user. */
 export const NEWS = 'news';
 

@@ -4,7 +4,7 @@
  * the run, and the time in which faultline did not run is added to the liveness bound.
  */
 import type { History } from '../../../src/history/history.js';
-import { isRunnerNote, STUCK_CLIENT } from '../../../src/history/notes.js';
+import { isRunnerNote, REFUSED_CLIENT, STUCK_CLIENT } from '../../../src/history/notes.js';
 import type { CheckContext, Checker, CheckResult, UnknownReason } from '../../../src/plugin/checker.js';
 import { patienceIn } from '../../store/wait-notes.js';
 import { rivalOf, starvedRecovery, starvedRun, type Machine, type Rival } from './starvation.js';
@@ -16,10 +16,12 @@ export function withOwnSideChecked(
   machine: Machine,
 ): readonly Checker[] {
   const rival = rivalOf(history, machine);
+  const refusal = history.notes.find((op) => isRunnerNote(op, REFUSED_CLIENT));
   return checkers.map((checker) => ({
     ...checker,
     async check(checked, context) {
       const result = await checker.check(checked, context);
+      if (refusal !== undefined) return withheld(result, refusedClient(String(refusal.value)));
       if (result.valid === true) return result;
       if (result.valid === 'unknown' || checker.judges === 'coverage')
         return withStarvedRun(result, checker, history, rival);
@@ -27,6 +29,11 @@ export function withOwnSideChecked(
       return (await withoutWaitFindings(checker, result, checked, context, rival)) ?? result;
     },
   }));
+}
+
+function refusedClient(message: string): UnknownReason {
+  const brief = 'The client was refused, so its answers prove nothing.';
+  return { kind: 'too-little-evidence', brief, message, advice: 'Correct the client, and run the test again.' };
 }
 
 /** A run that has tested too little names the overload, instead of advising a longer run. */

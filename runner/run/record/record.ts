@@ -1,6 +1,6 @@
 import type { Endpoint, ProgramState } from '../../../src/control/cluster.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
-import { STUCK_CLIENT, WRONG_IN_TRIAL } from '../../../src/history/notes.js';
+import { REFUSED_CLIENT, STUCK_CLIENT, WRONG_IN_TRIAL } from '../../../src/history/notes.js';
 import { groupsOf } from '../../../src/plugin/groups.js';
 import { rememberGroups } from '../../../src/plugin/known-groups.js';
 import type { Run } from '../../../src/plugin/system.js';
@@ -196,7 +196,7 @@ async function recordPhases(
       if (!recording.hasFinalReads) await recover(recording, monitor);
     });
     await noteStuckClient(recording);
-    if (recording.goesOn) await run.system.client.examine?.(run, signal);
+    await examineClient(recording);
     if (links !== undefined && !signal.aborted) await noteLinks(recording, links);
     // Their lengths at this event show which lines were written only while the nodes were removed.
     if (plan.logPatterns !== undefined && !signal.aborted) await fetchLogs(run);
@@ -228,6 +228,15 @@ async function noteStuckClient(recording: Recording): Promise<void> {
     return undefined;
   });
   if (evidence !== undefined) recorder.note('runner', STUCK_CLIENT, evidence);
+}
+
+/** A refusal ends the run. The note keeps a later check of the stored history from blaming the system. */
+async function examineClient({ run, recorder, goesOn, signal }: Recording): Promise<void> {
+  if (!goesOn) return;
+  await run.system.client.examine?.(run, signal).catch((error: unknown) => {
+    recorder.note('runner', REFUSED_CLIENT, messageOf(error));
+    throw error;
+  });
 }
 
 /** Sets up the client, which includes its trial. A crash of a node that was ready is a finding, and no mistake. */
