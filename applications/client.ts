@@ -232,7 +232,7 @@ export class Session {
       givesUpMs,
       patienceMs,
       trustsSession,
-      noveltyOf: purpose === 'action' ? this.#noveltyIn(name) : undefined,
+      noveltyOf: purpose === SETUP ? undefined : this.#noveltyIn(name, purpose === READ),
     });
     const routes = this.#routesOf(node);
     const api = this.file.connect === undefined ? apiOf({ exchange, routes, users, identity }) : driver;
@@ -272,12 +272,14 @@ export class Session {
     return new Exchange({ ...setting, ...timing, clock: this.run.clock, outcome: this.file.outcome, isUsual });
   }
 
-  /** `name` is that of an action, with its test. */
-  #noveltyIn(name: string): CallSetting['noveltyOf'] {
+  /** `name` is that of an action or a read, with its test. */
+  #noveltyIn(name: string, isRead: boolean): CallSetting['noveltyOf'] {
     return (request, response) => {
+      if (!isRead && request.isReadOnly) return undefined;
       const kind = `${name} ${kindOfRequest(request)}`;
       if (this.isOnTrial) this.#answers.learn(kind, response);
-      return this.isOnTrial ? undefined : this.#answers.noveltyOf(kind, response);
+      if (this.isOnTrial) return undefined;
+      return isRead ? this.#answers.otherFormOf(kind, response) : this.#answers.noveltyOf(kind, response);
     };
   }
 

@@ -101,10 +101,11 @@ export function wasRefused(call: Operation): boolean {
   return !hasSucceeded(call) && !isPartlyDone(call) && !isUnclear(call);
 }
 
-/** Whether an action may have been refused only because another one was under way, or had left its lock behind. */
+/** Whether a call may have been refused only because another action was under way, or had left its lock behind. */
 export function mayHaveMetConflict(call: Operation, round: readonly Operation[]): boolean {
   const { status = 0, outcome } = requestsOf(call).at(-1) ?? {};
-  if (!isAction(call) || !wasRefused(call) || (outcome !== 'refused' && !CONFLICTS.includes(status))) return false;
+  const isRefused = isAction(call) ? wasRefused(call) : call.invoke.f === READ;
+  if (!isRefused || (outcome !== 'refused' && !CONFLICTS.includes(status))) return false;
   const isRival = (other: Operation): boolean => other.completion?.type === 'info' || endOf(other) > call.invoke.index;
   const isRetried = requestsOf(call).some(({ isRepeat }) => isRepeat);
   return isRetried || upTo(call, round).some((other) => other !== call && isAction(other) && isRival(other));

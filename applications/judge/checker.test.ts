@@ -165,6 +165,19 @@ describe('a rule about the calls', () => {
       expect(await judged({ always }, calls)).toMatchObject({ verdict: 'invalid', failedRounds });
     });
 
+    it('asks for outcome if only a read with such an answer breaks the rule', async () => {
+      const calls: Call[] = [...TOGETHER, ['read', null, 4, 5, 'busy'], ['read', null, 6, 7, [1, 2]]];
+      await expect(judged({ always }, calls)).rejects.toThrow('200 "busy"');
+    });
+
+    it.each([
+      [2.5, 'valid'],
+      [4, 'invalid'],
+    ])('judges a read that is answered with 409 from second %d on as %s', async (from, verdict) => {
+      const calls: Call[] = [...TOGETHER, ['read', null, from, 5, 409], ['read', null, 6, 7, [1, 2]]];
+      expect((await judged({ always: Array.isArray }, calls))?.verdict).toBe(verdict);
+    });
+
     it('passes if nothing is missing', async () => {
       expect((await judged({ always }, missing('busy', 1, [1, 2])))?.verdict).toBe('valid');
     });

@@ -13,8 +13,10 @@ import { READ, type Test } from '../file.js';
 import { misfitIn, type Misfit } from './model.js';
 import {
   endOf,
+  isAction,
   isAnswered,
   isServerError,
+  mayHaveMetConflict,
   overlapping,
   readsOf,
   requestsOf,
@@ -49,7 +51,7 @@ export interface Failure {
 
 /** Applies `always` and the model. Throws a usage error for a mistake in either. */
 export function failureIn(test: Test, calls: readonly Operation[], limitMs: number): Failure | 'undecided' | undefined {
-  const round = withoutTornReads(calls);
+  const round = withoutTornReads(calls).filter((call) => isAction(call) || !mayHaveMetConflict(call, calls));
   for (const read of readsOf(round)) {
     const breach = breachOf(test, 'always', read, round);
     if (breach !== undefined) return brokenRule(test, 'always', breach, read, round);

@@ -39,25 +39,28 @@ export class NovelAnswers {
       (this.#values.get(field)?.size ?? 0) <= MAX_CODES && !this.#serial.has(`${field} ${value}`);
     // Only a model holds a call to an answer that is unclear anyway.
     if (isUnclear(call)) return this.test.model !== undefined && differencesIn(call).length > 0;
-    return isAction(call) && hasSucceeded(call) && differencesIn(call).some(isCode);
+    return hasSucceeded(call) && differencesIn(call).some(isCode);
   }
 
   /** The rounds, with the outcome of each novel answer unknown in those that have these keys. */
   doubtedIn(rounds: Rounds, keys: ReadonlySet<Key>): Rounds {
-    const doubted = (call: Operation): Operation => (this.isNovel(call) ? asDoubted(call) : call);
-    return rounds.map((round) => (keys.has(keyOfRound(round)) ? round.map(doubted) : round));
+    // A refused read tells nothing.
+    const doubted = (call: Operation): Round => (this.isNovel(call) ? [call].filter(isAction).map(asDoubted) : [call]);
+    return rounds.map((round) => (keys.has(keyOfRound(round)) ? round.flatMap(doubted) : round));
   }
 
   /** The usage error for a round that has failed only because of such an answer. */
   questionAbout(round: Round): Error {
     const novel = round.filter((call) => this.isNovel(call)).slice(0, 1);
+    const [refusal, success] = novel.every(isAction)
+      ? ["'refused' for that answer if it is a refusal", 'it is a success']
+      : ["'unknown' for that answer if it is a refusal", 'it shows the state'];
     return mistake(
       withCalls(
         `${this.test.name}: a call got an answer unlike any in the trial, and the test fails only if that is a success`,
         novel,
       ),
-      "Export outcome, and return 'refused' for that answer if it is a refusal, or 'ok' if it is a success. " +
-        'docs/guide/requests.md shows how.',
+      `Export outcome, and return ${refusal}, or 'ok' if ${success}. docs/guide/requests.md shows how.`,
     );
   }
 }

@@ -37,7 +37,7 @@ export interface CallSetting {
   readonly outcome: AppOutcome | undefined;
   /** Whether the trial has seen this in a call of the same function. */
   readonly isUsual: (event: string) => boolean;
-  /** Tells where the successful response to a write differs from those in the trial. */
+  /** Tells where a successful response differs from those in the trial. */
   readonly noveltyOf?: ((request: Request, response: AppResponse) => RecordedRequest['novelty']) | undefined;
   /** Set if the session is known to be good, so that a denial is an answer. */
   readonly trustsSession?: boolean | undefined;
@@ -226,8 +226,7 @@ export class Exchange {
     const meaning = meaningOf(request, response, { outcome, hasSession, isUsual });
     const { fate, marks } = meaning;
     const isPlainSuccess = fate === 'answered' && marks?.outcome === undefined && isSuccess({ ...response, ...marks });
-    const isWrite = !request.isReadOnly && !route.isOutside;
-    const novelty = isPlainSuccess && isWrite ? this.setting.noveltyOf?.(request, response) : undefined;
+    const novelty = isPlainSuccess && !route.isOutside ? this.setting.noveltyOf?.(request, response) : undefined;
     return { ...meaning, marks: { ...marks, ...defined({ novelty }) }, response };
   }
 }

@@ -1,4 +1,4 @@
-/** Remembers what the successful writes of the trial were answered with, and tells where a later answer differs. */
+/** Remembers what the successful requests of the trial were answered with, and tells where a later answer differs. */
 import { isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { jsonOf } from '../../src/history/json.js';
@@ -49,6 +49,20 @@ export class UsualAnswers {
     return places.slice(0, MAX_DIFFERENCES).map((place) => [hashString(place), hashString(fields.get(place) ?? '')]);
   }
 
+  /**
+   * The same for a read, whose values are data and may differ. Its answer is novel only if it is an object that has
+   * nothing in common with the usual form, as a refusal is.
+   */
+  otherFormOf(kind: string, response: AppResponse): RecordedRequest['novelty'] {
+    const known = this.#known.get(kind) ?? [];
+    const places = placesInBody(fieldsOf(response));
+    const hasForm =
+      known.every((usual) => usual.get('body')?.endsWith('list')) ||
+      known.flatMap(placesInBody).some((place) => known.every((usual) => usual.has(place)));
+    const isOther = places.length > 0 && !places.some((place) => known.some((usual) => usual.has(place)));
+    return known.length > 0 && hasForm && isOther ? [[hashString('body'), hashString(places.join())]] : undefined;
+  }
+
   clear(): void {
     this.#known.clear();
   }
@@ -73,6 +87,11 @@ function fieldsOf({ status, headers, body }: AppResponse): Fields {
   add('location', headers['location'] ?? null, 0);
   add('body', isPage(body) ? titleOfPage(body) : body, 0);
   return fields;
+}
+
+/** Empty unless the body is an object. */
+function placesInBody(fields: Fields): readonly string[] {
+  return [...fields.keys()].filter((place) => place.startsWith('body.'));
 }
 
 function outlineOf(value: unknown): string {
