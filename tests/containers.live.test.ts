@@ -1,6 +1,6 @@
 // @module-tag long
 import { mkdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StoredResults } from '../runner/store/schema.js';
@@ -27,7 +27,9 @@ async function importBareImage(): Promise<void> {
   const imported = docker.importImage(Readable.from(archive), { repo: IMAGE }).then(text);
   await packPath(archive, process.execPath, 'usr/bin/node');
   const { stdout } = await execa('ldd', [process.execPath]);
-  for (const library of stdout.match(/\/\S+/g) ?? []) await packPath(archive, library, library.slice(1));
+  // The loader keeps its path. Without its cache, it finds the libraries only in the standard folders.
+  for (const library of stdout.match(/\/\S+/g) ?? [])
+    await packPath(archive, library, library.includes('/ld-') ? library.slice(1) : `usr/lib/${basename(library)}`);
   archive.finalize();
   await imported;
 }
