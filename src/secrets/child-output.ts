@@ -6,7 +6,6 @@ import type { StdioOptions } from 'node:child_process';
 import { fstatSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MEBIBYTE } from '../text-file.js';
 
 const POLL_MS = 50;
 /** An unfinished line, such as a prompt, is passed on after this many polls without news. */
@@ -39,14 +38,14 @@ class Relay {
     // A shell empties the file for `> /dev/stderr`.
     if (size < this.#position) this.#position = 0;
     while (this.#position < size) {
-      const block = Buffer.allocUnsafe(Math.min(size - this.#position, MEBIBYTE));
+      const block = Buffer.allocUnsafe(Math.min(size - this.#position, 2 ** 20));
       const length = readSync(this.file, block, { position: this.#position });
       if (length === 0) return;
       this.#position += length;
       this.#quietPolls = 0;
       this.#unfinished = Buffer.concat([this.#unfinished, block.subarray(0, length)]);
       const lines = this.#unfinished.lastIndexOf(NEWLINE) + 1;
-      this.#pass(lines === 0 && this.#unfinished.length > MEBIBYTE ? this.#unfinished.length : lines);
+      this.#pass(lines === 0 && this.#unfinished.length > 2 ** 20 ? this.#unfinished.length : lines);
     }
   }
 
