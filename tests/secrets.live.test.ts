@@ -138,9 +138,10 @@ describe('no output has a secret', () => {
     const client = `import { all } from './logins.mjs';
       const data = new Map();
       let reads = 0;
-      export const connect = ({ host, port }) => fetch('http://' + host + ':' + port).then(() => data);
-      export const write = (_, key, value) => void data.set(key, value);
-      export function read(_, key) {
+      const ask = ({ host, port }) => fetch('http://' + host + ':' + port).then((response) => response.text());
+      export const write = (node, key, value) => ask(node).then(() => void data.set(key, value));
+      export async function read(node, key) {
+        await ask(node);
         if (key.includes('trial')) return data.get(key) ?? null;
         if (++reads % 2) throw Object.assign(new Error('refused ' + all.join(' ')), { code: all[0] });
         return -1;
