@@ -124,6 +124,8 @@ export interface OverloadNote {
   readonly ms: number;
   /** The most runs that could be in progress at once. */
   readonly parallel: number;
+  /** Set if it was a machine of the nodes, and not the one on which faultline runs. */
+  readonly isRemote?: true;
 }
 
 /**
@@ -371,8 +373,9 @@ export function clocksNote(op: Op): ClocksNote | undefined {
 
 export function overloadNote(op: Op): OverloadNote | undefined {
   if (!isMonitorNote(op, 'overload')) return undefined;
-  const { ms, parallel } = fieldsOf(op.value);
-  return typeof ms === 'number' && typeof parallel === 'number' ? { ms, parallel } : undefined;
+  const { ms, parallel, isRemote } = fieldsOf(op.value);
+  if (typeof ms !== 'number' || typeof parallel !== 'number') return undefined;
+  return { ms, parallel, ...(isRemote === true && { isRemote }) };
 }
 
 export function busyNote(op: Op): BusyNote | undefined {

@@ -13,6 +13,7 @@ interface Overload {
   readonly before?: number;
   readonly final?: number;
   readonly parallel?: number;
+  readonly isRemote?: true;
   readonly wasBusyWithoutNodes?: true;
   readonly interrupted?: true;
 }
@@ -22,10 +23,10 @@ async function simulate(options: TargetOptions, seed: number, change = (ops: rea
   const ops = change((await runInMemory(plan, new AbortController().signal)).ops);
   const finalNs = phaseStart(ops, 'final')?.time ?? 0;
   const endNs = ops.at(-1)?.time ?? 0;
-  return ({ before = 0, final = 0, parallel = 4, ...facts }: Overload) => {
+  return ({ before = 0, final = 0, parallel = 4, isRemote, ...facts }: Overload) => {
     const ms = (before * finalNs + final * (endNs - finalNs)) / NS_PER_MS;
     const time = finalNs + final * (endNs - finalNs);
-    const note = { process: 'monitor', type: 'info', f: 'overload', value: { ms, parallel }, time } as const;
+    const note = { process: 'monitor', type: 'info', f: 'overload', value: { ms, parallel, isRemote }, time } as const;
     const all = [...ops, note].sort((a, b) => a.time - b.time).map((op, index) => ({ ...op, index }));
     return judgeRun(plan, History.from(all), { ...FACTS, ...facts });
   };
@@ -62,6 +63,12 @@ describe('a stuck run', () => {
       expect.stringMatching(/overloaded for 5\d s .* final phase\. The machine had time to spare/),
     ]);
     expect((await judgeStuck({ final: 0.4, parallel: 1 })).troubles).toEqual([]);
+  });
+
+  it("is unknown if the nodes' own host was overloaded", async () => {
+    const results = await judgeStuck({ final: 0.9, parallel: 1, isRemote: true });
+    expect(results).toMatchObject({ verdict: 'unknown', cause: expect.stringContaining("the nodes' host") as string });
+    expect((await judgeStuck({ final: 0.2, parallel: 1, isRemote: true })).verdict).toBe('invalid');
   });
 
   it('is unknown if it was alone, and the overload outlasted its nodes', async () => {

@@ -57,6 +57,12 @@ const UNMEASURED: Rival = {
   advice: OTHER_PROGRAMS.advice,
 };
 
+const REMOTE_PROGRAMS: Rival = {
+  isProven: false,
+  message: (measured) => `Other programs may have been busy on the nodes' host: ${measured}.`,
+  advice: 'Repeat the run while that host has less to do. If it was idle before, look for a busy loop in the system.',
+};
+
 function otherRuns(parallel: number): Rival {
   return {
     isProven: true,
@@ -83,6 +89,8 @@ export function rivalOf(history: History, machine: Machine): Rival | undefined {
   const parallel = parallelIn(history);
   if (parallel !== undefined) return otherRuns(parallel);
   if (machine.wasBusyWithoutNodes === true) return OTHER_PROGRAMS;
+  // Another machine can be measured only through its nodes.
+  if (history.notes.some((op) => overloadNote(op)?.isRemote)) return REMOTE_PROGRAMS;
   return canMeasureWithoutNodes(machine.plan, machine.interrupted) ? undefined : UNMEASURED;
 }
 
@@ -163,5 +171,6 @@ export function loadIn({ notes }: Pick<History, 'notes'>, { from, to }: Omit<Spa
     const began = op.time - note.ms * NS_PER_MS;
     overloadedNs += Math.max(0, Math.min(to, op.time) - Math.max(from, began));
   }
-  return { overloadedMs: overloadedNs / NS_PER_MS, totalMs: (to - from) / NS_PER_MS };
+  // The notes of two machines may overlap.
+  return { overloadedMs: Math.min(overloadedNs, to - from) / NS_PER_MS, totalMs: (to - from) / NS_PER_MS };
 }

@@ -66,7 +66,7 @@ export async function staysOverloaded(clock: Pick<Clock, 'now' | 'sleep'>, read 
   return isOverloaded(before, read(), (clock.now() - since) / NS_PER_MS);
 }
 
-function isOverloaded(before: ProcessorTimes, after: ProcessorTimes, ms: number): boolean {
+export function isOverloaded(before: ProcessorTimes, after: ProcessorTimes, ms: number): boolean {
   if (after.waitedMs - before.waitedMs > MOST_WAITING * ms) return true;
   const totalMs = after.totalMs - before.totalMs;
   // Some sandboxes report no times.

@@ -18,6 +18,7 @@ import { ExitWatch } from './exit-watch.js';
 import { finalPhase } from './final-phase.js';
 import { withFollowers } from './followers.js';
 import { healPhase } from './heal-phase.js';
+import { HostWatch } from './host-watch.js';
 import { noteLinks, unhealthyLinks, watchLinks } from './links.js';
 import { loadPhase } from './load-phase.js';
 import { Monitor } from './monitor/monitor.js';
@@ -303,6 +304,13 @@ function watchOverload(recording: Recording): OverloadWatch | undefined {
   });
 }
 
+function watchHosts({ plan, parts, run, recorder }: Recording): HostWatch | undefined {
+  if (parts.provider.virtual !== undefined || ownershipIn(plan).processes === 'out-of-reach') return undefined;
+  return new HostWatch(run.cluster.nodes, run.clock, (ms) => {
+    recorder.note('monitor', 'overload', { ms, parallel: plan.parallel ?? 1, isRemote: true });
+  });
+}
+
 async function stepPhase(recording: Recording): Promise<void> {
   const { plan, parts } = recording;
   if (plan.stepping === undefined || parts.workload.step === undefined) return;
@@ -314,6 +322,7 @@ async function stepPhase(recording: Recording): Promise<void> {
 async function recover(recording: Recording, monitor: Monitor): Promise<void> {
   // A parallel run watches from its start. A run that is alone watches only its recovery, in case it gets stuck.
   using _overload = recording.plan.parallel === undefined ? watchOverload(recording) : undefined;
+  using _hosts = watchHosts(recording);
   const isHealed = await supervised(healPhase(recording), recording);
   const earlierTroubles = recording.troubles.length;
   if (recording.goesOn && !recording.hasProof && hasCorePhase(recording.plan)) await corePhase(recording, monitor);
