@@ -25,6 +25,7 @@ const plugin = file(
 import { connect } from 'node:net';
 import { defineSystem, defineWorkload, gen } from 'faultline';
 const HOST_SERVER = { host: '127.0.0.1', port: ${(hostServer.address() as AddressInfo).port} };
+export const mayReach = ['127.0.0.1:' + HOST_SERVER.port];
 export const queue = defineWorkload({ name: 'queue', description: 'Reads.', operations: { read: 'null', write: 'n' },
   generator: () => gen.mix([gen.repeat({ f: 'read', key: 'k', value: null }),
     gen.repeat({ f: 'write', key: 'k', value: 1 })]),

@@ -16,6 +16,7 @@ export default defineSystem({
   name: 'brittle',
   workloads: ['unique-ids'],
   nodes: 1,
+  durable: true,
   options: { brittle: true },
   logPatterns: [/Assertion .* failed/],
   start: (node, { systemOptions }) => [
