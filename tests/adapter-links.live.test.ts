@@ -25,7 +25,7 @@ const plugin = file(
 import { connect } from 'node:net';
 import { defineSystem, defineWorkload, gen } from 'faultline';
 const HOST_SERVER = { host: '127.0.0.1', port: ${(hostServer.address() as AddressInfo).port} };
-export const mayReach = ['127.0.0.1:' + HOST_SERVER.port];
+export const mayReach = process.env.UNLISTED ? [] : ['127.0.0.1:' + HOST_SERVER.port];
 export const queue = defineWorkload({ name: 'queue', description: 'Reads.', operations: { read: 'null', write: 'n' },
   generator: () => gen.mix([gen.repeat({ f: 'read', key: 'k', value: null }),
     gen.repeat({ f: 'write', key: 'k', value: 1 })]),
@@ -55,8 +55,8 @@ export default ['rabbitmq', 'mariadb'].map((name) => defineSystem({
 );
 
 /** Returns the command's output as one line. */
-async function output(line: string, code: number): Promise<string> {
-  const options = { cwd: folder, env: { TMPDIR: folder }, reject: false, all: true } as const;
+async function output(line: string, code: number, env = {}): Promise<string> {
+  const options = { cwd: folder, env: { TMPDIR: folder, ...env }, reject: false, all: true } as const;
   const { exitCode, all } = await execa(process.execPath, [BIN, ...line.split(' '), '--plugin', plugin], options);
   expect(exitCode, all).toBe(code);
   return all.replace(/\s+/g, ' ');
@@ -70,6 +70,10 @@ describe.concurrent('an adapter that says nothing about links', { timeout: 120_0
   it('stays on relays, with 127.0.0.1, a port for each node, a server on the host and bundled names', async () => {
     const text = await output(`${TEST} -o loopback=true -o ports=true -o download=true`, 0);
     expect(text).toContain('The nodes talk through TCP relays');
+  });
+
+  it('ends if an unhandled error keeps its install from returning', async () => {
+    expect(await output(`${DOCTOR} -o emits=true`, 255, { UNLISTED: '1' })).toContain('which is no part of the run');
   });
 
   it.for([

@@ -3,7 +3,7 @@ import { labelOf, type Node } from '../../../src/control/cluster.js';
 import { firstStartWaitMs, startLimitMs, startWaitMs, toRaiseLimit, whySilent } from '../../../src/plugin/limits.js';
 import { whyUnreachable } from '../../../src/plugin/reach.js';
 import type { Run } from '../../../src/plugin/system.js';
-import { callOff } from '../../../src/time/within.js';
+import { callOff, heeding } from '../../../src/time/within.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
 import { setUpClient } from '../../shared/client-hooks.js';
 import { blameJob } from '../../shared/jobs.js';
@@ -57,7 +57,8 @@ export async function setUp(run: Run, signal: AbortSignal): Promise<void> {
 async function startNode(node: Node, run: Run, signal: AbortSignal, onStep: (step?: string) => void): Promise<void> {
   const { system } = run;
   if (system.install !== undefined) onStep('be installed');
-  await system.install?.(node, run);
+  // It gets no signal, and its promise never settles after an `error` event without a listener.
+  await heeding(signal, Promise.resolve(system.install?.(node, run)));
   signal.throwIfAborted();
   onStep('start');
   await system.start(node, run);
