@@ -35,7 +35,8 @@ export class Surroundings {
 
   /** Completes "while", if the error of a call may be a timeout that the machine has caused. */
   excuseFor({ invoke, completion = invoke }: Operation): string | undefined {
-    const [startNs, endNs] = [invoke.time, completion.time];
+    const startNs = invoke.time;
+    const endNs = completion.time;
     if (this.#stallsSoFar.some(({ fromNs, toNs }) => endNs > fromNs && startNs < toNs + AFTERMATH_NS))
       return 'faultline itself was stalled, or just afterward';
     return endNs - startNs >= SLOW_NS && this.#wasStarved(startNs, endNs) ? 'the machine was overloaded' : undefined;

@@ -78,7 +78,7 @@ describe('a hold', () => {
     expect(lines).toContainEqual(['first update held', 'second select', 'first delete']);
   });
 
-  it('names no cause if a parallel statement of the held call cannot be told from those of the other', async () => {
+  it('names no cause if a parallel statement of the held call looks like those of the other', async () => {
     const world = new World();
     const add = async (counter: Counter) => {
       const late = world.clock.sleep(20).then(() => world.sql('DELETE FROM counters'));

@@ -77,7 +77,9 @@ export class UnixDetours {
     const sockets = (await listing).flat();
     const names = new Map(sockets.map(({ inode, name }) => [inode, name]));
     for (const { inode, peer } of sockets) {
-      const [from, to, address] = [holders.get(inode), holders.get(peer), names.get(peer)];
+      const from = holders.get(inode);
+      const to = holders.get(peer);
+      const address = names.get(peer);
       if (from === undefined || to === undefined || from === to || address === undefined) continue;
       this.#found.set(`${from} ${to}`, { from, to, address: `the Unix socket ${address}`, remedy: REMEDY });
     }

@@ -39,7 +39,7 @@ export function learnSecretsOfFile(path: string): void {
   try {
     knownSecrets().addPasswords(passwordsIn(path));
   } catch {
-    // Whoever needs the file reports that it cannot be read.
+    // The code that loads the file reports this error.
   }
 }
 

@@ -80,7 +80,7 @@ const traceSchema = z.object({
   leaseMs: z.number().exactOptional(),
   /** Set if the second call did not end while the first was held, although no statement of it was waiting. */
   isSecondLate: z.literal(true).exactOptional(),
-  /** Set if the first call went on while it was held, with statements that cannot be told from the second's. */
+  /** Set if the first call went on while it was held, with statements that look like those of the second. */
   isMixed: z.literal(true).exactOptional(),
   /** Set if the client repeated its request after the cut. */
   isRepeated: z.literal(true).exactOptional(),

@@ -11,7 +11,7 @@ export interface OpenCluster {
 /** Those of this process, so that they can be removed even if their runs never get to that. */
 export const openClusters = new Set<OpenCluster>();
 
-/** Whoever must know of a cluster before it has made anything. */
+/** The functions to call when a cluster opens, before it has made anything. */
 export const openingListeners = new Set<() => void>();
 
 let isSucceeding = false;

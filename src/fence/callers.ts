@@ -62,7 +62,7 @@ export function callerOf(hook: Hook): 'control' | 'own' | 'other' {
   const index = urls.findIndex((url) => isOwn(url) || !isLibrary(url));
   const url = urls[index];
   if (url !== undefined && !isOwn(url)) return providerFiles.has(url) ? 'control' : 'other';
-  // A provider's packages cannot be told from a client's.
+  // A stack does not show whether a package works for a provider or for a client.
   if (providerFiles.size === 0 && isForeignWork(index < 0 ? urls : urls.slice(0, index), index >= 0)) return 'other';
   // These libraries call back into faultline before they connect, as with the engine's agent.
   const foreign = urls.findIndex((one) => !isOwn(one) && !isLibrary(one));

@@ -108,7 +108,7 @@ const socketGate: SocketGate = (socket, hook, isUnix) => {
   };
 };
 
-/** Files share some pools, such as that of `fetch`. Whoever takes a connection from one needs permission too. */
+/** Files share some pools, such as that of `fetch`. A file that reuses a pooled connection needs permission too. */
 function keepFromOthers(socket: Socket, owner: Reach, places: readonly Connection[]): void {
   const write = socket.write.bind(socket) as (...args: unknown[]) => boolean;
   socket.write = (...args: unknown[]) => {

@@ -39,7 +39,8 @@ export function possibleTokensIn(text: string): Span[] {
   return [...rest.matchAll(UNBROKEN)].flatMap(({ index, 0: unbroken }): Span[] => {
     // Slashes and other punctuation may be part of a token, so it reaches from its first odd word to its last.
     const odd = [...unbroken.matchAll(WORD)].filter(([word]) => isOdd(word));
-    const [first, last] = [odd.at(0), odd.at(-1)];
+    const first = odd.at(0);
+    const last = odd.at(-1);
     if (first === undefined || last === undefined) return [];
     const end = last.index + last[0].length;
     return end - first.index < SHORTEST_TOKEN ? [] : [[index + first.index, index + end]];

@@ -3,7 +3,7 @@ import { listProcesses } from '../../shared/programs/process-table.js';
 import type { NodeProcesses } from '../socket-holders.js';
 import { dialledByController, RecentKeys, type Connection } from './connections.js';
 
-/** A port is suspect once so many checks have found so many new connections to it that nothing explains. */
+/** A port is suspect after at least this many unexplained connections, seen in at least this many checks. */
 const LEAST = { checks: 2, connections: 5 } as const;
 
 /** A port at which a node listens. */
@@ -34,7 +34,7 @@ export class ClosedConnections {
     this.#ports = ports;
   }
 
-  /** The ports that get connections from nobody who may make them. */
+  /** The ports with repeated connections that neither a client nor the port's own node is known to have made. */
   get suspects(): readonly number[] {
     const ports = [...this.#sightings].flatMap(([port, { checks, connections }]) =>
       checks >= LEAST.checks && connections >= LEAST.connections ? port : [],
@@ -75,7 +75,7 @@ export class ClosedConnections {
     });
   }
 
-  /** Counts a sighting at each of these ports, unless somebody other than a peer may have connected to it. */
+  /** Counts a sighting at each of these ports, unless a process other than a peer may have connected to it. */
   account(ports: readonly number[], processes: NodeProcesses): void {
     const unexplained = [...new Set(ports)].filter((port) => !this.#mayBeOfClients(port));
     if (unexplained.length === 0) return;

@@ -58,7 +58,8 @@ function ofFaketime(pid: number, memory: Memory): Trace | undefined {
   if (start === undefined) return undefined;
   const library = Number.parseInt(start, 16);
   const header = memory(library, 64);
-  const [first, bytes] = [library + Number(header.readBigUInt64LE(32)), header.readUInt16LE(54)];
+  const first = library + Number(header.readBigUInt64LE(32));
+  const bytes = header.readUInt16LE(54);
   const variables = Array.from({ length: header.readUInt16LE(56) }, (_, i) => memory(first + i * bytes, bytes))
     .filter((segment) => segment.readUInt32LE(0) === LOAD && (segment.readUInt32LE(4) & WRITABLE) !== 0)
     .map((segment) => memory(library + Number(segment.readBigUInt64LE(16)), Number(segment.readBigUInt64LE(40))));
