@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, vi } from 'vitest';
 import { initDataFolder, openDataFolder } from '../../shared/disk/data-folder.js';
 import { DurableCopy } from '../../shared/disk/durable-copy.js';
 import { type listData, pieceName, snapshotName } from '../../shared/disk/files.js';
@@ -201,7 +201,9 @@ describe('the fsync of the folder', () => {
   ): Promise<{ readonly once: readonly number[]; readonly late: number; readonly files: ReturnType<typeof listData> }> {
     const path = fresh();
     const copyFolder = join(path, '.durable');
-    const disk = new InUse(path, { copy: DurableCopy.open(copyFolder, path), bugs });
+    const copy = DurableCopy.open(copyFolder, path);
+    const removals = vi.spyOn(copy, 'remove');
+    const disk = new InUse(path, { copy, bugs });
     await disk.accept(3);
     await disk.snapshot();
     await disk.accept(2);
@@ -209,8 +211,10 @@ describe('the fsync of the folder', () => {
     for (let round = 0; round < 3; round++) {
       await disk.accept(2);
       await disk.snapshot();
+      // Old files are deleted in the background, and the copy learns of each deletion only after it has happened.
+      await expect.poll(() => removals.mock.calls).toContainEqual([pieceName(round)]);
     }
-    await expect.poll(() => held(path).pieces).toEqual([3, 4]);
+    expect(held(path).pieces).toEqual([3, 4]);
     expect(new InUse(frozen(path)).slots().length).toBe(11);
     return { once, late: new InUse(join(frozen(path), '.durable')).slots().length, files: held(copyFolder) };
   }
