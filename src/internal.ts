@@ -90,7 +90,15 @@ export { copyOf } from './history/data.js';
 export { isSameValue } from './history/same-value.js';
 export { doubled, Pairs, widened } from './history/transactions/pairs.js';
 export { LOG_OPERATIONS, logStepsOf, malformedLogOperation } from './history/log/builder.js';
-export { COMPACTED, FOLLOWED_PARTITION, followerEventsIn, FOLLOWERS } from './history/log/followers.js';
+export {
+  COMPACTED,
+  FOLLOWED_PARTITION,
+  followerEventsIn,
+  FOLLOWERS,
+  LONGEST_FOLLOWER_PAUSE_MS,
+  SILENT_FOLLOWER,
+  type SilentFollowerNote,
+} from './history/log/followers.js';
 export { LOG_PARTITIONS } from './history/log/partitions.js';
 export { ABORT, JOIN, type LogStep, type Membership } from './history/log/transactions.js';
 export { exactNumber } from './history/exact-number.js';

@@ -1,6 +1,14 @@
 /** Judges the followers of a run as the readers of a log. */
 import { History, type Anomaly, type Checker, type CheckResult, type Op } from '../../src/index.js';
-import { followerEventsIn, FOLLOWERS, plural } from '../../src/internal.js';
+import {
+  followerEventsIn,
+  FOLLOWERS,
+  formatDuration,
+  isRunnerNote,
+  plural,
+  SILENT_FOLLOWER,
+  type SilentFollowerNote,
+} from '../../src/internal.js';
 import { parseDelivery } from '../delivery/promises.js';
 import { tooLittleEvidence } from '../shared/reasons.js';
 import { checkLog } from './index.js';
@@ -33,10 +41,28 @@ export function followersChecker(promise?: string): Checker {
       const others = notes.filter(({ process }) => process !== FOLLOWERS);
       const { table } = History.from([...others, ...events.map(asSend)].sort((a, b) => a.index - b.index));
       const result = checkLog(table, delivery, { nemesisTraits, tiers });
-      if (result.valid !== false) return withoutViolation(result, events);
-      const anomalies = result.anomalies.map((finding) => renamed(finding, events));
-      return { valid: false, summary: result.summary, anomalies };
+      const silent = delivery.losesNothing ? notes.filter((op) => isRunnerNote(op, SILENT_FOLLOWER)) : [];
+      if (result.valid !== false && silent.length === 0) return withoutViolation(result, events);
+      const anomalies = [...result.anomalies.map((finding) => renamed(finding, events)), ...silent.map(silence)];
+      const summary = result.valid === false ? result.summary : `${plural(silent.length, 'follower')} fell silent`;
+      return { valid: false, summary, anomalies };
     },
+  };
+}
+
+function silence({ value, index }: Op): Anomaly {
+  const { node, silentMs, records } = value as SilentFollowerNote;
+  const missed = plural(records, 'record');
+  return {
+    kind: 'follower-silent',
+    title: 'followers that fell silent',
+    brief: `A follower at ${node} got neither an error nor any of the ${missed} that ${node} confirmed.`,
+    message:
+      `For the last ${formatDuration(silentMs)} of the run, each poll of the follower at ${node} succeeded and was ` +
+      `empty, while ${node} confirmed ${missed}.`,
+    ops: [index],
+    rank: FIRST_RANK,
+    advice: `Either ${node} or the driver has stopped this watch without telling its reader.`,
   };
 }
 

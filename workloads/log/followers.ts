@@ -6,7 +6,7 @@
  * all have read so far, because a follower whose offset is gone would be sent away before it could show anything.
  */
 import { gen, NS_PER_MS, wholeNumber, type Generator, type Op, type OpDraft, type Workload } from '../../src/index.js';
-import { FOLLOWED_PARTITION as key } from '../../src/internal.js';
+import { FOLLOWED_PARTITION as key, LONGEST_FOLLOWER_PAUSE_MS } from '../../src/internal.js';
 import { abilitiesIn, after, isOffset, poll, type Reader } from './reader.js';
 
 /** The pause between two calls grows with the run, so that even a night has only thousands of records. */
@@ -90,7 +90,8 @@ function stateAfter(before: State, event: Op, edge: string): State {
   const nodes = followers.length;
   const thread = Number(event.process) % dueNs.length;
   const follower = followers[thread - nodes];
-  const pauseNs = Math.max(PAUSE.leastMs * NS_PER_MS, Math.round(PAUSE.shareOfRun * event.time));
+  const grownNs = Math.max(PAUSE.leastMs * NS_PER_MS, Math.round(PAUSE.shareOfRun * event.time));
+  const pauseNs = Math.min(grownNs, LONGEST_FOLLOWER_PAUSE_MS * NS_PER_MS);
   const pausing = (pauses: number): State => ({ ...before, dueNs: dueNs.with(thread, event.time + pauses * pauseNs) });
   if (follower === undefined) return afterChange(pausing(nodes), event, edge);
   return { ...pausing(1), followers: followers.with(thread - nodes, afterRead(follower, event, trimmed)) };

@@ -29,6 +29,7 @@ export const OTHER_KINDS: Readonly<Record<string, Readonly<Record<string, string
   'Followers of a log': {
     'follower-skip': 'A follower went past a record without getting it.',
     'follower-rewind': 'A follower got an offset that it had already passed.',
+    'follower-silent': 'A follower stopped getting records without an error, while its node confirmed new ones.',
   },
   'Weaker promises': {
     'value-from-nowhere': 'An operation saw a value that was never written, or whose write failed.',

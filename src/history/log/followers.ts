@@ -10,6 +10,17 @@ export const FOLLOWERS = 'followers';
 export const FOLLOWED_PARTITION = 'followed';
 /** The code of a poll that failed because its offset has been discarded. */
 export const COMPACTED = 'compacted';
+/** The runner's note on a follower that has got neither records nor an error for the whole time to recover. */
+export const SILENT_FOLLOWER = 'silent-follower';
+/** The longest pause between two polls of a follower. */
+export const LONGEST_FOLLOWER_PAUSE_MS = 10_000;
+
+export interface SilentFollowerNote {
+  readonly node: string;
+  /** How long it has been silent, and how many records its node has confirmed meanwhile. */
+  readonly silentMs: number;
+  readonly records: number;
+}
 
 /** The events that these notes hold, each with the index and the time of its note. */
 export function followerEventsIn(notes: readonly Op[]): readonly Op[] {
