@@ -3,7 +3,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo, ListenOptions } from 'node:net';
 import { join } from 'node:path';
@@ -242,6 +242,17 @@ describe.skipIf(obstacle !== undefined)(`a started command${skipped}`, { tags: '
     const { exitCode, output } = await faultline([...argv, '--start-in', 'project'], { HOME: join(cwd, 'project') });
     expect(output).toContain(`export const mayReach = ['${path}'];`);
     expect([exitCode, readFileSync(path, 'utf8')]).toEqual([EXIT.usage, 'mine']);
+  });
+
+  it('changes the modes and sockets outside its project only if it has made them', async () => {
+    const path = file('private.txt', 'mine');
+    const { mode } = statSync(path);
+    mkdirSync(join(cwd, 'inner'));
+    const own = 'echo > ../made && chmod 700 ../made && rm ../made';
+    const argv = await argvFor(`export const prepare = 'chmod 777 ${path}; rm -f ../mine.sock; ${own}';`);
+    const { exitCode, output } = await faultline([...argv, '--start-in', 'inner'], { HOME: join(cwd, 'inner') });
+    expect(output).toContain(`has kept app from ${path} and ${join(cwd, 'mine.sock')}, which`);
+    expect([exitCode, statSync(path).mode, existsSync(join(cwd, 'mine.sock'))]).toEqual([EXIT.valid, mode, true]);
   });
 
   it('is not started without a fence', async () => {

@@ -1,13 +1,22 @@
 import { spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer, type AddressInfo, type ListenOptions } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { KernelFence, supervisorOf, type Attempt, type Permit } from './kernel-fence.js';
+import { KernelFence, supervisorOf, type Attempt, type Permit, type Settings } from './kernel-fence.js';
 
 const obstacle = KernelFence.obstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
@@ -18,13 +27,13 @@ function scratch(): string {
   return folder;
 }
 
-async function fenced(line: string, permit: Permit, cwd = scratch()) {
+async function fenced(line: string, permit: Permit, cwd = scratch(), settings: Settings = {}) {
   const attempts: Attempt[] = [];
   using fence = new KernelFence((attempt) => {
     attempts.push(attempt);
     return permit(attempt);
   });
-  const [file, ...args] = [...supervisorOf(fence, { watchesFiles: true }), 'sh', '-c', line];
+  const [file, ...args] = [...supervisorOf(fence, { watchesFiles: true, ...settings }), 'sh', '-c', line];
   return { attempts, ...(await execa(file, args, { cwd, reject: false, all: true })) };
 }
 
@@ -61,6 +70,12 @@ async function receiver() {
 const DATAGRAMS: Record<string, (port: number) => string> = {
   sendto: (port) => python(`assert socket(type=SOCK_DGRAM).sendto(b"x", ("127.0.0.1", ${port})) == 1`),
   sendmsg: (port) => python(`assert socket(type=SOCK_DGRAM).sendmsg([b"", b"x"], [], 0, ("127.0.0.1", ${port})) == 1`),
+  'a duplicated socket': (port) =>
+    python(`socket(type=SOCK_DGRAM).dup().sendmsg([b"x"], [], 0, ("127.0.0.1", ${port}))`),
+  'a program with many open files': (port) =>
+    python(
+      `files = [socket() for _ in range(850)]; socket(type=SOCK_DGRAM).sendmsg([b"x"], [], 0, ("127.0.0.1", ${port}))`,
+    ),
   'a connected socket': (port) => `bash -c 'printf x > /dev/udp/127.0.0.1/${port}'`,
   'Node.js': (port) =>
     `${process.execPath} -e 'const s = dgram.createSocket("udp4");
@@ -144,6 +159,56 @@ describe.skipIf(obstacle !== undefined)(`the kernel's fence${skipped}`, { tags: 
       expect(realpathSync(join(folder, 'link'))).toBe(join(folder, 'empty'));
     },
   );
+
+  it.each([
+    'chmod 600 kept',
+    'chmod -R go-r .',
+    'chown 12345 link',
+    'chgrp -h 12345 kept',
+    python('import os; os.fchmod(os.open("kept", os.O_RDONLY), 0o600)'),
+    python('import os; os.fchown(os.open("kept", os.O_RDONLY), 12345, -1)'),
+    python('import os; os.setxattr("kept", "user.note", b"x")'),
+  ])('keeps the permissions and the owner of a file from: %s', async (line) => {
+    const folder = scratch();
+    const path = join(folder, 'kept');
+    writeFileSync(path, 'mine', { mode: 0o644 });
+    symlinkSync(path, join(folder, 'link'));
+    const { mode, uid, gid } = statSync(path);
+    const { attempts, all } = await fenced(line, () => false, folder);
+    expect(attempts).toContainEqual({ kind: 'file', path });
+    expect(all).toContain('Permission denied');
+    expect(statSync(path)).toMatchObject({ mode, uid, gid });
+  });
+
+  it.each(['rm -f s', 'mv s other', 'touch new && mv new s', 'chmod 0 s'])('keeps a socket from: %s', async (line) => {
+    const folder = scratch();
+    const path = join(folder, 's');
+    await listen({ path });
+    const { mode } = statSync(path);
+    const { attempts } = await fenced(line, (attempt) => attempt.kind === 'file' && attempt.path !== path, folder);
+    expect(attempts).toContainEqual({ kind: 'file', path });
+    expect(statSync(path).mode).toBe(mode);
+  });
+
+  it('does not ask about a mode or an owner that a file has already', async () => {
+    const folder = scratch();
+    writeFileSync(join(folder, 'script'), '', { mode: 0o700 });
+    const result = await fenced('chmod u+x script && chown "$(id -u)" script', () => false, folder);
+    expect(result).toMatchObject({ exitCode: 0, attempts: [] });
+  });
+
+  it('leaves a program free with the files that it has made', async () => {
+    const folder = scratch();
+    const ownSinceMs = statSync(folder).birthtimeMs + 1;
+    const line = [
+      // The clock of a file system moves in steps.
+      python(`import time; time.sleep(0.05); socket(AF_UNIX).bind("s")`),
+      'mkdir a && mkfifo a/pipe && echo 1 > a/file && echo 2 > a/file && ln -s file a/link && mv s a',
+      'chmod -R go= a && tar cf a.tar a && cp -a a b && rm -r a && tar xpf a.tar && mv a b && rm -r b',
+    ].join(' && ');
+    const { all, exitCode, attempts } = await fenced(line, () => false, folder, { ownSinceMs });
+    expect({ exitCode, attempts }, all).toEqual({ exitCode: 0, attempts: [] });
+  });
 
   it('asks neither about new files, nor twice about what is allowed', async () => {
     const folder = scratch();

@@ -44,6 +44,8 @@ export interface View {
 export interface Settings {
   /** Whether a change of an existing file needs permission too. */
   readonly watchesFiles?: boolean;
+  /** Files that were made since this time, in milliseconds since 1970, need none. */
+  readonly ownSinceMs?: number;
   readonly view?: View;
   /**
    * Whether the supervisor passes on signals, and lets daemons outlive the program. Otherwise, send signals other than

@@ -20,7 +20,7 @@ export interface Address {
 /** Paths are absolute and free of links, and an abstract socket begins with `@`. */
 export type Connection = Address | { readonly kind: 'socket'; readonly path: string };
 
-/** A `file` would be written, truncated, renamed, replaced or deleted. It may also be a link or a folder. */
+/** A `file` would get other contents, permissions or another owner, or lose its name. It may be of any type. */
 export type Place = Connection | { readonly kind: 'file'; readonly path: string };
 
 const LOCAL_HOST = /^(localhost|.*\.localhost|127(\.\d+){3}|0\.0\.0\.0|\[?::1?\]?)$/i;

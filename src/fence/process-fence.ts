@@ -15,6 +15,8 @@ interface Filter {
   readonly seccomp: number;
   /** In hexadecimal. */
   readonly code: string;
+  /** The flags with which `sendmsg` passes the filter. */
+  readonly handOver: number;
 }
 
 const AF_UNIX = 1;
@@ -67,7 +69,7 @@ function installFilter(libc: Libc, watchesFiles: boolean): void {
   closeSync(theirs);
   const message = Buffer.alloc(MAX_FILTER_BYTES);
   const filter = JSON.parse(message.toString('utf8', 0, readSync(ours, message))) as Filter;
-  sendDescriptor(libc, ours, descriptors.adopt(load(libc, filter), closeSync));
+  sendDescriptor(libc, ours, descriptors.adopt(load(libc, filter), closeSync), filter.handOver);
 }
 
 /** Returns the descriptor at which the calls arrive. */
@@ -86,10 +88,10 @@ function load(libc: Libc, { seccomp, code }: Filter): number {
 }
 
 /** See cmsg(3). */
-function sendDescriptor(libc: Libc, socket: number, descriptor: number): void {
+function sendDescriptor(libc: Libc, socket: number, descriptor: number, flags: number): void {
   const control = libc.struct(20, (BigInt(SCM_RIGHTS) << 32n) | BigInt(SOL_SOCKET), descriptor);
   const header = libc.struct(0, 0, libc.struct(Buffer.from('.'), 1), 1, control, control.length, 0);
-  libc.call('sendmsg', socket, header, 0);
+  libc.call('sendmsg', socket, header, flags);
 }
 
 /** The C library of a 64-bit Linux. A buffer stands for its address. */

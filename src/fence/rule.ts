@@ -5,7 +5,7 @@
 import type { Attempt } from './kernel-fence.js';
 import { fencedListeners, ownerOf } from './listeners.js';
 import type { Permissions } from './permissions.js';
-import { isAddress, isNew, isThisMachine, realPathOf, type Place } from './places.js';
+import { isAddress, isThisMachine, realPathOf, type Place } from './places.js';
 
 /** Nothing listens at an `absent` place, so the attempt fails as it would without a fence. */
 export type Ruling = 'allowed' | 'absent' | 'foreign';
@@ -16,12 +16,12 @@ const SYSTEM_SOCKET = /^(\/var)?\/(run\/(nscd|systemd|avahi-daemon|dbus)\/|lib\/
 /** These download packages, and run the user's code only in other processes. */
 const PACKAGE_MANAGERS = ['go', 'cargo', 'rustup', 'uv'];
 /** The settings of a process, and the hidden caches of tools. */
-const DISPOSABLE_FILE = /^\/proc\/|\/\.[^/]*cache(\/|$)/;
+const DISPOSABLE_FILE = /^\/proc\/\d+\/|\/\.[^/]*cache(\/|$)/;
 const RULING_BY_OWNER = { run: 'allowed', nobody: 'absent', user: 'foreign' } as const;
 
 export function ruleOn(place: Place, ...lists: readonly Permissions[]): Ruling {
   if (lists.some((list) => list.cover(place))) return 'allowed';
-  if (place.kind === 'file') return isNew(place.path) || DISPOSABLE_FILE.test(place.path) ? 'allowed' : 'foreign';
+  if (place.kind === 'file') return DISPOSABLE_FILE.test(place.path) ? 'allowed' : 'foreign';
   if (place.kind === 'socket') return isOfSystem(place.path) ? 'allowed' : RULING_BY_OWNER[ownerOf(place)];
   if (place.port === DNS_PORT || PACKAGE_MANAGERS.includes(place.program ?? '')) return 'allowed';
   if (!isThisMachine(place.host)) return 'foreign';

@@ -77,7 +77,7 @@ export class Fence {
     const kernel = new KernelFence((attempt) => fence.#permit(attempt, permissions));
     context.defer('collect', () => kernel[Symbol.dispose]());
     const view = viewOf(project.folder, permissions.paths, join(folder, 'view'));
-    fence.#supervisor = supervisorOf(kernel, { watchesFiles: true, view });
+    fence.#supervisor = supervisorOf(kernel, { watchesFiles: true, ownSinceMs: performance.timeOrigin, view });
     return fence;
   }
 

@@ -13,6 +13,7 @@ fence-supervisor hold CHANNEL
 from __future__ import annotations
 
 import json
+import math
 import os
 import resource
 import select
@@ -24,7 +25,7 @@ from contextlib import suppress
 from typing import NoReturn
 
 import seccomp
-from attempts import attempts_of
+from files import changes_of
 from gate import Gate
 from router import Calls, Charge, Router, receive_listener, routed_calls, send_listener
 from view import View
@@ -44,7 +45,8 @@ def run(text: str, *argv: str) -> None:
         view.enter(**settings['view'])
     signal.pthread_sigmask(signal.SIG_BLOCK, SURVIVED)
     program, calls = launch(argv, settings.get('watchesFiles', False))
-    supervise(Gate(calls, channel, view), program, settings.get('standsIn', False))
+    gate = Gate(calls, channel, view, settings.get('ownSinceMs', math.inf))
+    supervise(gate, program, settings.get('standsIn', False))
 
 
 def try_out() -> None:
@@ -53,7 +55,7 @@ def try_out() -> None:
         program, calls = launch(('/bin/sh', '-c', ': > /dev/null'), True)
         call = calls.receive()
         assert call is not None
-        attempts_of(call)
+        changes_of(call, math.inf)
         seccomp.answer(calls.listener, call, 0)
         assert os.waitpid(program, 0)[1] == 0
     print(sys.executable)
@@ -64,7 +66,8 @@ def route(scope: str) -> None:
     parent = socket.socket(fileno=0)
     router = Router(os.getppid(), scope == 'files')
     code = b''.join(seccomp.instructions(router.watches_files))
-    parent.sendall(json.dumps({'seccomp': seccomp.NUMBERS['seccomp'], 'code': code.hex()}).encode())
+    description = {'seccomp': seccomp.NUMBERS['seccomp'], 'code': code.hex(), 'handOver': seccomp.HAND_OVER}
+    parent.sendall(json.dumps(description).encode())
     router.serve(receive_listener(parent))
 
 

@@ -5,46 +5,36 @@ import ctypes
 import ipaddress
 import os
 import socket
-import stat
 import struct
 
 from seccomp import FOREIGN_CALL, Call
 
 AT_FDCWD = -100
-PATH_MAX = 4096
 ADDRESS_MAX = 128
+POINTER_SIZE = 8
 # The address and its length, and the vectors and their number. See `msghdr` in send(2).
 MESSAGE = struct.Struct('QI4xQQ24x')
 BATCHED_MESSAGE_SIZE, MAX_MESSAGES = MESSAGE.size + 8, 1024
 # glibc and musl connect UDP sockets to these ports to sort the addresses of a name.
 SORTING_PORTS = (0, 65535)
-# For each path of a call, the argument with the folder that it is relative to, and the argument with the path.
-PATHS: dict[str, list[tuple[int | None, int]]] = {
-    'open': [(None, 0)],
-    'creat': [(None, 0)],
-    'truncate': [(None, 0)],
-    'unlink': [(None, 0)],
-    'rmdir': [(None, 0)],
-    'rename': [(None, 0), (None, 1)],
-    'openat': [(0, 1)],
-    'unlinkat': [(0, 1)],
-    'renameat': [(0, 1), (2, 3)],
-    'renameat2': [(0, 1), (2, 3)],
-}
-FOLLOWING_LINKS = ('open', 'creat', 'truncate', 'openat')
 
 
 def attempts_of(call: Call) -> list[dict[str, object]]:
-    """A call that reaches nothing, such as one that makes a new file, has none. Raises OSError if it is unreadable."""
+    """A call that reaches nothing has none. Raises OSError if it is unreadable. `files.py` reads the other calls."""
     if call.name == FOREIGN_CALL:
         return [{'kind': '32-bit', 'program': program_of(call)}]
     if call.name in ('connect', 'sendto', 'sendmsg', 'sendmmsg'):
         return [attempt for name in names_in(call) for attempt in connection_of(call, *name)]
-    if call.name in ('listen', 'bind'):
-        is_server = call.name == 'listen' or b'UDP' in protocol_of(call)
-        return [{'kind': 'listen', 'inode': str(os.stat(descriptor_of(call)).st_ino)}] if is_server else []
-    places = [place_of(call, folder, path) for folder, path in PATHS[call.name]]
-    return [{'kind': 'file', 'path': real_path_of(place, call)} for place in places if is_changed(place, call)]
+    is_server = call.name == 'listen' or b'UDP' in protocol_of(call)
+    return [{'kind': 'listen', 'inode': str(os.stat(descriptor_of(call)).st_ino)}] if is_server else []
+
+
+def is_plain_send(call: Call) -> bool:
+    """Whether it is a `sendmsg` without an address, as on TCP. The filter cannot see that, and these calls are many."""
+    try:
+        return call.name == 'sendmsg' and not any(read(call, call.arguments[1], POINTER_SIZE))
+    except OSError:
+        return False
 
 
 def names_in(call: Call) -> list[tuple[int, ...]]:
@@ -112,11 +102,6 @@ def socket_at(call: Call, name: bytes) -> list[dict[str, object]]:
     return [{'kind': 'socket', 'path': os.path.realpath(place)}] if os.path.exists(place) else []
 
 
-def place_of(call: Call, folder: int | None, path: int) -> str:
-    descriptor = AT_FDCWD if folder is None else signed(call.arguments[folder])
-    return as_seen_by(call, descriptor, read(call, call.arguments[path], PATH_MAX))
-
-
 def as_seen_by(call: Call, descriptor: int, name: bytes) -> str:
     """A path by which this process reaches what the caller means."""
     process = f'/proc/{call.thread}/'
@@ -125,23 +110,6 @@ def as_seen_by(call: Call, descriptor: int, name: bytes) -> str:
         if path.startswith(own):
             return theirs + path[len(own):]
     return os.path.join(process, 'cwd' if descriptor == AT_FDCWD else f'fd/{descriptor}', path)
-
-
-def real_path_of(place: str, call: Call) -> str:
-    if call.name in FOLLOWING_LINKS or not os.path.islink(place):
-        return os.path.realpath(place)
-    return os.path.join(os.path.realpath(os.path.dirname(place)), os.path.basename(place))
-
-
-def is_changed(place: str, call: Call) -> bool:
-    """Whether the call would change an existing file or link there, or move or remove a folder."""
-    try:
-        mode = os.stat(place, follow_symlinks=call.name in FOLLOWING_LINKS).st_mode
-        if stat.S_ISDIR(mode):
-            return call.name.startswith('rename') or (call.name in ('rmdir', 'unlinkat') and not os.listdir(place))
-    except OSError:
-        return False
-    return stat.S_ISREG(mode) or stat.S_ISLNK(mode)
 
 
 def read(call: Call, pointer: int, length: int) -> bytes:

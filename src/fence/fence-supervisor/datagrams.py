@@ -12,31 +12,10 @@ from contextlib import suppress
 
 import seccomp
 from attempts import MESSAGE, address_of, messages_of, read, signed
-from seccomp import DATAGRAM_DESCRIPTORS, Call
+from seccomp import Call
 
 PIDFD_OPEN, PIDFD_GETFD = 434, 438
 VECTOR = struct.Struct('QQ')
-# With fewer free descriptors below ours, another thread could take the chosen one before we do.
-MARGIN = 64
-
-
-def open_socket(listener: int, call: Call) -> None:
-    """Answers `socket` with one of the descriptors on which the filter sees `sendmsg`, if the caller has one free."""
-    family, kind, protocol = map(signed, call.arguments[:3])
-    with suppress(OSError):
-        taken = set(map(int, os.listdir(f'/proc/{call.thread}/fd')))
-        free = [number for number in DATAGRAM_DESCRIPTORS if number not in taken]
-        has_room = free and len(taken) + MARGIN < DATAGRAM_DESCRIPTORS.start
-        if has_room and family in (socket.AF_INET, socket.AF_INET6) and shares_network(call):
-            with socket.socket(family, kind, protocol) as opened:
-                seccomp.place(listener, call, opened.fileno(), free[-1], kind & os.O_CLOEXEC)
-            seccomp.finish(listener, call, free[-1])
-            return
-    seccomp.answer(listener, call, 0)
-
-
-def shares_network(call: Call) -> bool:
-    return os.path.samefile(f'/proc/{call.thread}/ns/net', '/proc/self/ns/net')
 
 
 def discard(call: Call) -> int:

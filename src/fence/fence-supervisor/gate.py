@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import errno
 import json
+import math
 import os
 import signal
 import socket
@@ -12,7 +13,8 @@ from contextlib import suppress
 
 import datagrams
 import seccomp
-from attempts import attempts_of
+from attempts import attempts_of, is_plain_send
+from files import changes_of
 from router import Calls
 from seccomp import Call
 from view import View
@@ -23,10 +25,11 @@ DROP_SECONDS = 5
 
 
 class Gate:
-    def __init__(self, calls: Calls, channel: socket.socket, view: View) -> None:
+    def __init__(self, calls: Calls, channel: socket.socket, view: View, own_since_ms: float = math.inf) -> None:
         self.calls = calls
         self.channel = channel
         self.view = view
+        self.own_since_ms = own_since_ms
         self.unread = b''
         self.allowed: set[str] = set()
         self.dropped_until: dict[str, float] = {}
@@ -42,11 +45,11 @@ class Gate:
         call = self.calls.receive()
         if call is None:
             return
-        if call.name == 'socket':
-            datagrams.open_socket(self.calls.listener, call)
+        if is_plain_send(call):
+            seccomp.answer(self.calls.listener, call, 0)
             return
         try:
-            attempts = attempts_of(call)
+            attempts = changes_of(call, self.own_since_ms) if call.name in seccomp.FILE_CALLS else attempts_of(call)
         except PermissionError:
             attempts = [{'kind': 'unreadable'}]
         except OSError:

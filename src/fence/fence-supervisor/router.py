@@ -15,6 +15,7 @@ from contextlib import suppress
 from typing import NamedTuple
 
 import seccomp
+from attempts import is_plain_send
 from seccomp import Call
 
 MAX_MESSAGE = 4096
@@ -63,7 +64,7 @@ class Router:
         call = seccomp.receive(listener)
         if call is None:
             return
-        supervisor = self.supervisor_of(call)
+        supervisor = None if is_plain_send(call) else self.supervisor_of(call)
         if supervisor is None:
             seccomp.answer(listener, call, 0)
             return
@@ -120,7 +121,7 @@ def lineage_of(thread: int) -> Iterator[int]:
 
 
 def send_listener(to: socket.socket, listener: int) -> None:
-    to.sendmsg([b'.'], [(socket.SOL_SOCKET, socket.SCM_RIGHTS, array.array('i', [listener]))])
+    to.sendmsg([b'.'], [(socket.SOL_SOCKET, socket.SCM_RIGHTS, array.array('i', [listener]))], seccomp.HAND_OVER)
 
 
 def receive_listener(sender: socket.socket) -> int:
@@ -130,4 +131,5 @@ def receive_listener(sender: socket.socket) -> int:
         raise ConnectionError()
     listener.frombytes(messages[0][2])
     os.set_inheritable(listener[0], False)
+    seccomp.switch_directly(listener[0])
     return listener[0]

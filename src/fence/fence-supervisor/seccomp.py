@@ -7,37 +7,46 @@ import fcntl
 import os
 import socket
 import struct
+from contextlib import suppress
 from typing import NamedTuple
 
-# The audit code of each architecture, and the numbers of its system calls.
-ARCHITECTURES = {
-    'x86_64': (0xC000003E, {
-        'seccomp': 317, 'connect': 42, 'listen': 50, 'open': 2, 'openat': 257, 'creat': 85, 'truncate': 76,
-        'unlink': 87, 'rmdir': 84, 'unlinkat': 263, 'rename': 82, 'renameat': 264, 'renameat2': 316,
-        'socket': 41, 'bind': 49, 'sendto': 44, 'sendmsg': 46, 'sendmmsg': 307,
-    }),
-    'aarch64': (0xC00000B7, {
-        'seccomp': 277, 'connect': 203, 'listen': 201, 'openat': 56, 'truncate': 45,
-        'unlinkat': 35, 'renameat': 38, 'renameat2': 276,
-        'socket': 198, 'bind': 200, 'sendto': 206, 'sendmsg': 211, 'sendmmsg': 269,
-    }),
+# The numbers of system calls on x86-64 and on ARM64, which lacks the older ones.
+FILE_CALLS = {
+    'open': (2, None), 'openat': (257, 56), 'creat': (85, None), 'truncate': (76, 45),
+    'unlink': (87, None), 'unlinkat': (263, 35), 'rmdir': (84, None),
+    'rename': (82, None), 'renameat': (264, 38), 'renameat2': (316, 276),
+    'chmod': (90, None), 'fchmod': (91, 52), 'fchmodat': (268, 53), 'fchmodat2': (452, 452),
+    'chown': (92, None), 'fchown': (93, 55), 'lchown': (94, None), 'fchownat': (260, 54),
+    'setxattr': (188, 5), 'lsetxattr': (189, 6), 'fsetxattr': (190, 7),
+    'removexattr': (197, 14), 'lremovexattr': (198, 15), 'fremovexattr': (199, 16),
 }
-AUDIT_CODE, NUMBERS = ARCHITECTURES[os.uname().machine]
-NAMES = {number: name for name, number in NUMBERS.items() if name != 'seccomp'}
+SOCKET_CALLS = {
+    'connect': (42, 203), 'listen': (50, 201), 'bind': (49, 200),
+    'sendto': (44, 206), 'sendmsg': (46, 211), 'sendmmsg': (307, 269),
+}
+# The supervisor makes these itself.
+OWN_CALLS = {'seccomp': (317, 277), 'statx': (332, 291)}
+AUDIT_CODE, COLUMN = {'x86_64': (0xC000003E, 0), 'aarch64': (0xC00000B7, 1)}[os.uname().machine]
+NUMBERS = {
+    name: number
+    for name, numbers in {**FILE_CALLS, **SOCKET_CALLS, **OWN_CALLS}.items()
+    if (number := numbers[COLUMN]) is not None
+}
+NAMES = {number: name for name, number in NUMBERS.items() if name not in OWN_CALLS}
 # The name of every call of a 32-bit program. Those have other numbers and other structures.
 FOREIGN_CALL = 'foreign'
-FILE_CALLS = ('open', 'openat', 'creat', 'truncate', 'unlink', 'unlinkat', 'rmdir', 'rename', 'renameat', 'renameat2')
-# A filter cannot see the address of `sendmsg`, and TCP must not pay for a look at each call. So UDP sockets get these
-# descriptors, the last that `select` can take, and the filter suspends `sendmsg` only on them.
-DATAGRAM_DESCRIPTORS = range(896, 1024)
+# The flags of the `sendmsg` that passes the listener on, which nobody could answer yet. They mean nothing to a sender.
+HAND_OVER = int(socket.MSG_CTRUNC | socket.MSG_PEEK)
 # The numbers of the 32-bit ABI of x86-64. A debugger uses the number -1 to skip a call.
 X32_BIT, SKIPPED = 0x40000000, 0xFFFFFFFF
-SOCKET_TYPE_MASK, ALL_BITS = 0xF, 0xFFFFFFFF
-# io_uring_setup and openat2 would bypass the filter. Programs do without them, as they must on older kernels.
-HIDDEN_CALLS = (425, 437)
-# Which argument has the flags. These calls matter only if they open a file for writing.
+ALL_BITS = 0xFFFFFFFF
+# io_uring_setup, openat2, setxattrat and removexattrat would bypass the filter. Programs do without them, as they must
+# on older kernels.
+HIDDEN_CALLS = (425, 437, 463, 466)
+# Which argument has the flags. These calls matter only if they may open an existing file for writing.
 FLAGS_ARGUMENT = {'open': 1, 'openat': 2}
 WRITING = os.O_WRONLY | os.O_RDWR | os.O_TRUNC
+ONLY_NEW = os.O_CREAT | os.O_EXCL
 
 LOAD, AND, JUMP_IF_EQUAL, JUMP_IF_SET, RETURN = 0x20, 0x54, 0x15, 0x45, 0x06
 NUMBER_OFFSET, ARCHITECTURE_OFFSET, ARGUMENTS_OFFSET = 0, 4, 16
@@ -48,6 +57,7 @@ NEW_LISTENER, SPEC_ALLOW = 8, 4
 # With this flag of Linux 5.19, a signal does not interrupt a call that the supervisor has received.
 WAIT_KILLABLE = 32
 RECEIVE, SEND, ADD_DESCRIPTOR = 0xC0502100, 0xC0182101, 0x40182103
+SET_FLAGS, SYNC_WAKE_UP = 0x40082104, 1
 CONTINUE = 1
 AT_THIS_NUMBER = 1
 NOTIFICATION = struct.Struct('QIIiIQ6Q')
@@ -113,30 +123,34 @@ def instructions(watches_files: bool) -> list[bytes]:
 
 
 def rule_for(name: str) -> list[bytes]:
+    exceptions = []
     if name in FLAGS_ARGUMENT:
-        return notify_if(FLAGS_ARGUMENT[name], JUMP_IF_SET, WRITING)
-    if name == 'socket':
-        return notify_if(1, JUMP_IF_EQUAL, socket.SOCK_DGRAM, SOCKET_TYPE_MASK)
-    if name == 'sendto':
+        exceptions = allow_if(FLAGS_ARGUMENT[name], 0, WRITING) + allow_if(FLAGS_ARGUMENT[name], ONLY_NEW, ONLY_NEW)
+    elif name == 'sendto':
         # The length of the address is 0 on a connected socket.
-        return notify_if(5, JUMP_IF_SET, ALL_BITS)
-    if name == 'sendmsg':
-        return notify_if(0, JUMP_IF_EQUAL, DATAGRAM_DESCRIPTORS.start, ALL_BITS - (len(DATAGRAM_DESCRIPTORS) - 1))
-    return [instruction(RETURN, NOTIFY)]
+        exceptions = allow_if(5, 0)
+    elif name == 'sendmsg':
+        exceptions = allow_if(2, HAND_OVER)
+    return [*exceptions, instruction(RETURN, NOTIFY)]
 
 
-def notify_if(argument: int, test: int, value: int, mask: int = ALL_BITS) -> list[bytes]:
+def allow_if(argument: int, value: int, mask: int = ALL_BITS) -> list[bytes]:
     return [
         instruction(LOAD, ARGUMENTS_OFFSET + 8 * argument),
         instruction(AND, mask),
-        instruction(test, value, skip_if_false=1),
-        instruction(RETURN, NOTIFY),
+        instruction(JUMP_IF_EQUAL, value, skip_if_false=1),
         instruction(RETURN, ALLOW),
     ]
 
 
 def instruction(operation: int, value: int, skip_if_true: int = 0, skip_if_false: int = 0) -> bytes:
     return struct.pack('HBBI', operation, skip_if_true, skip_if_false, value)
+
+
+def switch_directly(listener: int) -> None:
+    """Since Linux 6.6, a caller and its supervisor can take turns on one processor, which is several times as fast."""
+    with suppress(OSError):
+        fcntl.ioctl(listener, SET_FLAGS, SYNC_WAKE_UP)
 
 
 def receive(listener: int) -> Call | None:
