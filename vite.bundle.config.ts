@@ -31,7 +31,11 @@ const lightD3Node: Plugin = {
 };
 
 /** Copies the Python programs, without their tests, to where the compiled and the bundled code look for them. */
-const PYTHON_PROGRAMS = ['clusters/shared/links/nfqueue', 'src/fence/fence-supervisor'];
+const PYTHON_PROGRAMS = [
+  'clusters/shared/links/nfqueue',
+  'clusters/shared/programs/process-watcher',
+  'src/fence/fence-supervisor',
+];
 const pythonPrograms: Plugin = {
   name: 'python-programs',
   writeBundle: () => PYTHON_PROGRAMS.forEach(copyPythonProgram),

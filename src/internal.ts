@@ -134,3 +134,4 @@ export {
 export { errorOf, FILE_ERROR_KIND } from './history/file-errors.js';
 export type { ClientNetwork, ClientPlace, OutageKind, RunningClient } from './control/client-place.js';
 export { CLIENT_LINKS } from './control/capability.js';
+export type { ChildDeath, ChildWatchRequest } from './control/cluster.js';

@@ -54,6 +54,10 @@ const PROOF = {
     /\b(Index|Key|Attribute|Name|Reference|NoMethod)Error\b|NullPointer|out ?of ?bounds|Cannot (read|set) prop/i,
     /\bTypeError\b(?!: (fetch failed|terminated))/,
   ],
+  /** The runtime has run out of memory. */
+  exhaustion: [/OutOfMemoryError|StackOverflowError|heap (out of memory|limit)|stack overflow/],
+  /** Go or C++ reports an error that the program has raised itself. */
+  thrown: [/^(panic: |terminate called )/],
   selfFencing: [SELF_FENCING],
   portInUse: [PORT_IN_USE],
   /** What a pause or a wrong clock can take from a node. */

@@ -25,16 +25,18 @@ const CLIENT = file(
   export const write = async (node, key, value) => void (await ask(node, key + '/' + value));`,
 );
 
-async function testStore(leakedBytes: number) {
+const testStore = (leakedBytes: number) => testService(['node', '-e', SERVER, String(leakedBytes)]);
+
+async function testService(entrypoint: readonly string[]) {
   const store = {
     image: await findBase(SERVERS),
-    entrypoint: ['node', '-e', SERVER, String(leakedBytes)],
+    entrypoint,
     expose: [7000],
     volumes: ['/data'],
     mem_limit: '128m',
     memswap_limit: '128m',
   };
-  const compose = file(`${leakedBytes}.yaml`, JSON.stringify({ services: { store } }));
+  const compose = file('compose.yaml', JSON.stringify({ services: { store } }));
   const options = `--nemesis none --time 8s --seed 1 --results ${join(folder, 'results')}`.split(' ');
   return faultline('test', '--compose', compose, '--client', CLIENT, ...options);
 }
@@ -49,5 +51,14 @@ describe.skipIf(obstacle !== undefined)('a service with a memory limit', { timeo
   it('is VALID if it stays below', { tags: 'long' }, async () => {
     const { exitCode, stderr } = await testStore(0);
     expect(exitCode, stderr).toBe(EXIT.valid);
+  });
+});
+
+describe.skipIf(obstacle !== undefined)('a service whose entrypoint restarts its server', { timeout: 180_000 }, () => {
+  it('is INVALID if that dies in silence', async () => {
+    const dying = `${SERVER} setInterval(() => kept.length > 50 && process.exit(3), 50);`;
+    const { exitCode, stderr } = await testService(['sh', '-c', 'while true; do node -e "$$0" 0; done', dying]);
+    expect(stderr).toContain('The process node of store exited with exit code 3');
+    expect(exitCode).toBe(EXIT.invalid);
   });
 });

@@ -22,7 +22,7 @@ require('node:http').createServer(({ url }, response) => {
 }).listen(Number(port), '127.0.0.1');
 `;
 
-const adapter = (program: string, fields: string): string => `
+const adapter = (program: string, fields: string, wrapper: readonly string[]): string => `
 import { defineSystem } from 'faultline';
 const get = (node, path, signal) => fetch('http://127.0.0.1:' + node.endpoint('client').port + '/' + path, { signal });
 export default defineSystem({
@@ -32,7 +32,7 @@ export default defineSystem({
   workloads: ['register'],
   start: (node) => node.start({
     logFile: 'program.log',
-    argv: [process.execPath, ${JSON.stringify(program)}, String(node.listen('client').port), node.dataDir + '/log'],
+    argv: [...${JSON.stringify(wrapper)}, process.execPath, ${JSON.stringify(program)}, String(node.listen('client').port), node.dataDir + '/log'],
   }),
   ready: async (node, run, signal) => {
     while (!(await get(node, 'ready', signal).catch(() => false))) await run.clock.sleep(50, signal);
@@ -51,13 +51,19 @@ export default defineSystem({
 });
 `;
 
-const test = (request: number, mishap: string, ...more: string[]) => testWith('', request, mishap, ...more);
+const test = (request: number, mishap: string, ...more: string[]) => testWith({}, request, mishap, ...more);
 
-/** `fields` are added to the adapter. */
-async function testWith(fields: string, request: number, mishap: string, ...more: string[]) {
+interface Variant {
+  /** Added to the adapter. */
+  readonly fields?: string;
+  /** The start of the node's command, which goes on with that of the server. */
+  readonly wrapper?: readonly string[];
+}
+
+async function testWith({ fields = '', wrapper = [] }: Variant, request: number, mishap: string, ...more: string[]) {
   const base = join(folder, `${++runs}`);
   writeFileSync(`${base}.cjs`, server(request, mishap));
-  writeFileSync(`${base}.mjs`, adapter(`${base}.cjs`, fields));
+  writeFileSync(`${base}.mjs`, adapter(`${base}.cjs`, fields, wrapper));
   const options = '--system fragile --nodes 1 --nemesis none --links relays --seed 1'.split(' ');
   const { exitCode, stderr } = await faultline(
     'test',
@@ -120,11 +126,33 @@ describe('a server without logPatterns', { timeout: 120_000 }, () => {
   });
 });
 
+describe('a server in a shell loop', { timeout: 120_000 }, () => {
+  const wrapper = ['sh', '-c', 'while true; do "$@"; done', 'sh'];
+
+  it('is INVALID if it dies in silence', async () => {
+    const ran = await testWith({ wrapper }, 50, 'process.exit(3)');
+    expect(ran.headline, ran.stderr).toMatch(/^The process node \d+\.cjs of n1 exited with exit code 3\.$/);
+    expect((await faultline('check', ran.dir)).exitCode).toBe(EXIT.invalid);
+  });
+
+  it('is VALID if it is recycled, beside a check that keeps failing', async () => {
+    const checked = ['sh', '-c', 'while true; do timeout 0.5 sleep 1; done & while true; do "$@"; done', 'sh'];
+    const ran = await testWith({ wrapper: checked }, 50, 'process.exit(0)', '--time', '5s');
+    expect(ran.verdict, ran.stderr).toBe('valid');
+  });
+});
+
 describe('a kill from outside', { timeout: 120_000 }, () => {
   const KILL = "process.kill(process.pid, 'SIGKILL')";
 
   it('voids the run of a system that is not durable', async () => {
-    const ran = await testWith('durable: false,', 50, `require('node:fs').rmSync(file), ${KILL}`, '--time', '20s');
+    const ran = await testWith(
+      { fields: 'durable: false,' },
+      50,
+      `require('node:fs').rmSync(file), ${KILL}`,
+      '--time',
+      '20s',
+    );
     expect(ran.verdict, ran.stderr).toBe('unknown');
     expect(ran.headline).toMatch(/^n1 was killed from outside \(SIGKILL\) at second \d+, and may have lost its data/);
   });

@@ -73,6 +73,14 @@ describe('--start with --at', { timeout: 120_000 }, () => {
     expect(survivors()).toEqual([]);
   });
 
+  it('finds the death of a worker beside the server', async () => {
+    const worker = "import os, time\nwhile not os.path.exists('votes'): time.sleep(0.05)\n{}['job']\n";
+    const { run } = project({ 'worker.py': worker });
+    const { exitCode, all } = await run(await argvFor(`python3 worker.py & STORE=file ${COUNTER}`, '--nemesis none'));
+    expect(all).toMatch(/app crashed.*KeyError: 'job'/);
+    expect(exitCode).toBe(EXIT.invalid);
+  });
+
   it('finds writes that are saved late, and replays that from another folder', LONG, async () => {
     const { run, cwd, pids } = project();
     const { exitCode, all } = await run(await argvFor(`STORE=late ${COUNTER}`));

@@ -113,7 +113,9 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
     await this.turns.take(async () => {
       const { State } = await this.#inspect();
       await this.program.settled();
-      if (State.Running && !this.program.alive && !this.#released) this.program.adopt(State.FinishedAt);
+      if (!State.Running || this.program.alive || this.#released) return;
+      this.program.adopt(State.FinishedAt);
+      this.watcher.resume(this.program);
     });
   }
 
@@ -167,7 +169,7 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
       await this.programClocks.set(0);
       await this.feed(this.program);
     } finally {
-      await Promise.all([this.program.release(), this.programClocks.close()]);
+      await Promise.all([this.program.release(), this.programClocks.close(), this.watcher.close()]);
     }
   }
 

@@ -12,6 +12,7 @@ import {
   type UnexpectedExit,
   type WriteCache,
 } from '../../src/index.js';
+import type { ChildWatchRequest } from '../../src/internal.js';
 import { Turns } from '../shared/async.js';
 import { faketimeText } from '../shared/clocks/faketime.js';
 import { SteppedClock } from '../shared/clocks/stepped-clock.js';
@@ -22,6 +23,7 @@ import { agentDisk, noFiles } from './agent-disk.js';
 import { ProgramClocks } from './clocks/program-clocks.js';
 import type { ProgramContainer, ProgramEvents } from './program/container.js';
 import { exhaustMemory } from './program/memory.js';
+import { ContainerWatcher } from './program/watcher.js';
 
 /** The update interval of a drifting clock. */
 const CLOCK_STEP_MS = 20;
@@ -64,6 +66,7 @@ export abstract class EngineNode {
   readonly logDir: string;
   protected readonly clockFace: SteppedClock;
   protected readonly programClocks: ProgramClocks;
+  protected readonly watcher: ContainerWatcher;
   protected program: ProgramContainer | undefined;
   /** Serializes starts, restarts and signals, so that none sees another half done. Each has a timeout. */
   protected readonly turns = new Turns();
@@ -79,6 +82,7 @@ export abstract class EngineNode {
     this.#spec = spec;
     this.logDir = join(spec.runDir, 'nodes', name, 'log');
     this.programClocks = new ProgramClocks({ ...spec, node: name, image: spec.helperImage });
+    this.watcher = new ContainerWatcher({ ...spec, node: name, image: spec.helperImage });
     this.clockFace = new SteppedClock(spec.clock, CLOCK_STEP_MS, async (offsetMs) => {
       const text = faketimeText({ offsetMs });
       await Promise.all([spec.agent?.setClock({ text }), this.programClocks.set(offsetMs)]);
@@ -125,6 +129,10 @@ export abstract class EngineNode {
 
   expectEnd(expected: boolean): void {
     this.program?.expectEnd(expected);
+  }
+
+  async watchChildren(request: ChildWatchRequest): Promise<void> {
+    if (this.program !== undefined) await this.watcher.begin(this.program, request);
   }
 
   async lastEnd(): Promise<ProgramEnd | undefined> {
@@ -229,6 +237,7 @@ export abstract class EngineNode {
     } catch (error) {
       throw this.named(error);
     }
+    this.watcher.resume(program);
     // A failure here must not prevent the start. It shows in the clock reading, and the next `setClock` reports it.
     if (this.clockFace.isWrong && this.programClocks.isMissing)
       await this.#replaceClocks(true).catch((error: unknown) => this.#spec.log(messageOf(error)));

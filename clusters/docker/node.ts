@@ -146,7 +146,7 @@ export class DockerNode extends EngineNode implements Node, AsyncDisposable {
     await this.program?.remove();
     await this.turns.idle();
     await this.program?.remove();
-    await this.programClocks.close();
+    await Promise.all([this.programClocks.close(), this.watcher.close()]);
   }
 
   async #create(spec: ProgramSpec): Promise<ProgramContainer> {

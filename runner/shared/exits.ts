@@ -1,7 +1,7 @@
 /** Reads what the output of a program says about its exit. Only a fault of the run can excuse that exit. */
 import { constants } from 'node:os';
 import { stripVTControlCharacters } from 'node:util';
-import type { UnexpectedExit } from '../../src/control/cluster.js';
+import type { ChildDeath, UnexpectedExit } from '../../src/control/cluster.js';
 import type { ExitNote } from '../../src/history/notes.js';
 import { functionOfFrame, isLine, type LineKind } from '../../src/line-kinds.js';
 import { lastTrace, traceMessage } from '../../src/log-tail.js';
@@ -13,6 +13,9 @@ import { withShortPanic } from './panics.js';
 
 /** How a program ends that has exceeded its own memory limit. */
 export const OUT_OF_MEMORY = 'out of memory';
+
+/** How a process ends whose status the kernel has not kept. */
+export const UNKNOWN_STATUS = 'an unknown status';
 
 const FATAL_SIGNALS: readonly string[] = ['SIGABRT', 'SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGTRAP'];
 /** These come from outside, as from the kernel when memory is short. */
@@ -85,9 +88,28 @@ export function describeFailedStart(exit: UnexpectedExit, rule: CrashRule = {}):
   return { ...note, ...(line !== undefined && { line }), failedStart: own.join('\n') };
 }
 
+/** Returns undefined if the process was told to stop, which a supervisor may do at any time. */
+export function describeChildDeath(node: string, death: ChildDeath, rule: CrashRule): ExitNote | undefined {
+  const { name: child, ...end } = death;
+  const isUnknown = end.code === null && end.signal === null;
+  const signal = signalOf({ node, ...end });
+  if (signal !== undefined && !FATAL_SIGNALS.includes(signal)) return undefined;
+  // Whatever has kept the node alive may well count on restarting its workers.
+  const exit = { node, ...end, ...(isUnknown && { signal: UNKNOWN_STATUS }) };
+  const note = describeExit(exit, { ...rule, countsOnRestarts: true });
+  const isDeclared = matchesAny(rule.ignoredLogPatterns ?? [], child);
+  return { ...note, child, isCrash: note.isCrash && !isDeclared };
+}
+
 /** Whether an exit that faultline did not cause was forced on the program. */
 export function isFromOutside({ how }: Pick<ExitNote, 'how'>): boolean {
   return SENT_SIGNALS.includes(how);
+}
+
+/** Whether a correct program could end like this on purpose, whatever its message is about. */
+export function mayBeHabit({ how, line }: Pick<ExitNote, 'how' | 'line'>): boolean {
+  if (how === OUT_OF_MEMORY || isBadAccess(how) || isLine(line, 'accident', 'slip', 'exhaustion')) return false;
+  return isLine(line, 'thrown') || !isLine(line, 'death', 'failure');
 }
 
 /** A stack trace or an abort shows a bug, unless its message is about the surroundings. */
@@ -193,8 +215,9 @@ function isIgnored(report: Report, { how, lines }: Ending, patterns: readonly Lo
 }
 
 /** `(SIGABRT): "Assertion failed"` */
-export function exitWords({ how, line }: ExitNote): string {
-  return line === undefined ? `(${how})` : `(${how}): "${withShortPanic(line)}"`;
+export function exitWords({ how, line, child }: ExitNote): string {
+  const status = child === undefined ? `(${how})` : `(${how}, in its process ${child})`;
+  return line === undefined ? status : `${status}: "${withShortPanic(line)}"`;
 }
 
 function signalOf({ signal, code }: UnexpectedExit): string | undefined {

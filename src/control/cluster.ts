@@ -58,6 +58,21 @@ export interface UnexpectedExit {
   readonly exceededMemory?: true;
 }
 
+/** The abnormal end of a process below a node's program. Without a code and a signal, its status is unknown. */
+export interface ChildDeath extends ProgramEnd {
+  /** Such as `node worker.js`. */
+  readonly name: string;
+}
+
+/** The argument of `Node.watchChildren`. */
+export interface ChildWatchRequest {
+  /** A program that listens on no port may be a step of the setup, until it has run for this long. */
+  readonly setupMs: number;
+  /** Whether a program whose only children are its own forks needs watching. */
+  readonly includesForks: boolean;
+  readonly onDeath: (death: ChildDeath) => void;
+}
+
 /** A single address that a node can advertise to all peers, even though each reaches it over a different link. */
 export interface Alias {
   /** An IP address that only this machine's default route covers. Use it with the ports that the node listens on. */
@@ -166,6 +181,11 @@ export interface Node {
    * is a valid response. The setting is reset when the program restarts.
    */
   expectEnd(expected: boolean): void;
+  /**
+   * Reports the processes that die while the program goes on, from now on and after each restart. Call it once, when
+   * the node is ready. Absent if the provider cannot see the processes.
+   */
+  watchChildren?(request: ChildWatchRequest): Promise<void>;
   /** Empties the data folder. The program must be stopped. */
   wipe(): Promise<void>;
   /** Returns how the program last exited, or undefined if it is running or was never started. */

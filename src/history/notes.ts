@@ -96,6 +96,8 @@ export interface ExitNote {
   readonly line?: string;
   /** Its last lines, if it was starting again after a crash at a point. */
   readonly failedStart?: string;
+  /** Names the process, such as `node worker.js`, if only that has ended and the node's program went on. */
+  readonly child?: string;
 }
 
 /** The members of each group, by name. The monitor notes them all whenever it learns of a change. */
@@ -352,12 +354,15 @@ export function restartNote(op: Op): RestartNote['node'] | undefined {
 
 export function exitNote(op: Op): ExitNote | undefined {
   if (!isMonitorNote(op, 'exit')) return undefined;
-  const { node, how, isCrash, mayBeDeliberate, blamesSurroundings, isUncaught, line, failedStart } = fieldsOf(op.value);
+  const { node, how, isCrash, mayBeDeliberate, blamesSurroundings, isUncaught, line, failedStart, child } = fieldsOf(
+    op.value,
+  );
   if (typeof node !== 'string' || typeof how !== 'string') return undefined;
   return {
     node,
     how,
     isCrash: isCrash === true,
+    ...(typeof child === 'string' && { child }),
     ...(mayBeDeliberate === true && { mayBeDeliberate }),
     ...(blamesSurroundings === true && { blamesSurroundings }),
     ...(isUncaught === true && { isUncaught }),

@@ -10,6 +10,7 @@ import {
 } from '../../../src/index.js';
 import { lastOutput, stretched, timeoutHint } from '../../../src/internal.js';
 import { endsWithin, sharedRequests } from '../../shared/async.js';
+import type { Incarnation } from '../../shared/programs/child-watch.js';
 import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';
 import { MISSING_FILE_HINT } from './files.js';
 import { followLog, readLog, type LogFormat } from './log.js';
@@ -88,6 +89,16 @@ export class ProgramContainer {
   /** Whether the program is alive according to the engine's last report. */
   get alive(): boolean {
     return this.#life !== undefined && this.#life.end === undefined;
+  }
+
+  /** The current incarnation, which the result keeps describing after a restart. */
+  incarnation(): Incarnation {
+    const life = this.#life;
+    const hasCrashed = async (): Promise<boolean> => {
+      if (life === this.#life) await this.isOver();
+      return life?.hasCrashed === true;
+    };
+    return { logPath: this.#logPath, mayEnd: () => life?.asked !== false, hasCrashed };
   }
 
   /** Sets whether this incarnation may exit from now on without counting as a crash. */
@@ -278,6 +289,7 @@ export class ProgramContainer {
     life.hasExited = true;
     // A later `expectEnd` must not apply to this exit.
     const { asked } = life;
+    life.hasCrashed = !asked;
     const [tail, wasKilledForMemory] = await Promise.all([
       readLog(this.#container, { ...this.#format, since, ...(asked && { tail: TAIL_LINES }) }).then(
         lastOutput,
@@ -314,6 +326,7 @@ interface Life {
   wasOutOfMemory?: true;
   /** Set before `end`, which needs further requests. */
   hasExited?: true;
+  hasCrashed?: boolean;
   end: ProgramEnd | undefined;
   over: Promise<void>;
 }

@@ -17,12 +17,13 @@ import {
   type UnexpectedExit,
   type WriteCache,
 } from '../../../src/index.js';
-import { learnSecretsOfProgram } from '../../../src/internal.js';
+import { learnSecretsOfProgram, type ChildWatchRequest } from '../../../src/internal.js';
 import { Turns } from '../async.js';
 import { emptyFolder } from '../disks/files.js';
 import { forgetFaketime, NodeClock } from '../clocks/node-clock.js';
 import { FileClock } from '../clocks/file-clock.js';
 import { seenClocks } from '../clocks/seen-clocks.js';
+import { ChildWatch } from './child-watch.js';
 import { runCommand } from './command.js';
 import type { DirectClocks } from '../clocks/direct-clocks.js';
 import { FolderDisk } from '../disks/folder-disk.js';
@@ -86,6 +87,7 @@ export class ProcessNode implements Node, AsyncDisposable {
   readonly #imposedClock: NodeClock | undefined;
   readonly #commands = new Set<number>();
   #program: Program | undefined;
+  #children: ChildWatch | undefined;
   #lastStart: ProgramSpec | undefined;
   /** Serializes starts, restarts and signals, so that none sees another half done. Each has a timeout. */
   readonly #turns = new Turns();
@@ -216,6 +218,13 @@ export class ProcessNode implements Node, AsyncDisposable {
 
   expectEnd(expected: boolean): void {
     this.#program?.expectEnd(expected);
+  }
+
+  async watchChildren(request: ChildWatchRequest): Promise<void> {
+    // A program that is alone when it is ready has no wrapper.
+    if (this.processIds().length < 2) return;
+    this.#children = new ChildWatch(request, this.#spec.clock);
+    await this.#program?.showTo(this.#children);
   }
 
   async setClock(setting: ClockSetting): Promise<void> {
@@ -362,6 +371,7 @@ export class ProcessNode implements Node, AsyncDisposable {
       onUnexpectedEnd: (end) => onUnexpectedExit({ node: this.name, ...end }),
     });
     this.#program = program;
+    if (this.#children !== undefined) void program.showTo(this.#children);
     noteResource(runDir, {
       kind: 'process',
       runId,

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, statSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import {
   FaultlineError,
   messageOf,
@@ -12,6 +13,8 @@ import {
 } from '../../../src/index.js';
 import { lastOutput, stretched } from '../../../src/internal.js';
 import { endsWithin } from '../async.js';
+import { PYTHON_OPTIONS } from '../links/queue-program.js';
+import type { ChildWatch } from './child-watch.js';
 import { Family, familyMark } from './family.js';
 import { groupGuard } from './group-guard.js';
 import type { ProcessName } from './ledger.js';
@@ -26,6 +29,8 @@ const TERMINATE_MS = 2000;
 const POLL_MS = 2;
 /** How much of its log is read when a program is stopped, as opposed to crashing. */
 const TAIL_BYTES = 4096;
+/** The folder of the Python program. The build copies it next to this module, and into the bundle. */
+const WATCHER = fileURLToPath(new URL('./process-watcher', import.meta.url));
 
 export interface LaunchRequest extends Command {
   readonly home: NodeHome;
@@ -49,16 +54,18 @@ export class Program implements ProcessName {
   readonly #family: Family;
   readonly #stopSignal: StopSignal;
   readonly #clock: Clock;
+  readonly #logPath: string;
   readonly #gone: Promise<void>;
   #ended = false;
   #asked = false;
+  #hasCrashed = false;
   #mayEnd: boolean;
   #end: ProgramEnd | undefined;
 
   private constructor(
     pid: number,
     mark: Readonly<Record<string, string>>,
-    { mayEnd, stopSignal, clock }: LaunchRequest,
+    { mayEnd, stopSignal, clock, logPath }: LaunchRequest,
     gone: Promise<void>,
   ) {
     this.#stopSignal = stopSignal;
@@ -67,6 +74,7 @@ export class Program implements ProcessName {
     this.startTicks = findProcess(pid)?.startTicks ?? '';
     this.#family = new Family(this, mark);
     this.#clock = clock;
+    this.#logPath = logPath;
     this.#gone = gone.then(() => {
       this.#ended = true;
     });
@@ -101,7 +109,8 @@ export class Program implements ProcessName {
       request,
       exited.then(async (end) => {
         program.#end = { ...end, tail: readTail(request.logPath, logStart, program.#asked) };
-        if (!program.#asked && !program.#mayEnd) request.onUnexpectedEnd(program.#end);
+        program.#hasCrashed = !program.#asked && !program.#mayEnd;
+        if (program.#hasCrashed) request.onUnexpectedEnd(program.#end);
         await program.#endRest();
       }),
     );
@@ -132,6 +141,24 @@ export class Program implements ProcessName {
   /** Sets whether the program may exit from now on without counting as a crash. */
   expectEnd(expected: boolean): void {
     this.#mayEnd = expected;
+  }
+
+  /** Lets `watch` see how the descendants end, until the program does. It sees nothing without Linux and python3. */
+  async showTo(watch: ChildWatch): Promise<void> {
+    if (process.platform !== 'linux') return;
+    const watcher = spawn('python3', [...PYTHON_OPTIONS, WATCHER, String(this.pid)], {
+      cwd: '/',
+      stdio: ['pipe', 'pipe', 'ignore'],
+      detached: true,
+    });
+    watcher.on('error', () => undefined);
+    if (watcher.pid === undefined) return;
+    void this.#gone.then(() => watcher.kill('SIGKILL'));
+    await watch.follow(watcher.stdout, {
+      logPath: this.#logPath,
+      mayEnd: () => this.#asked || this.#mayEnd,
+      hasCrashed: async () => (await this.isOver()) && this.#hasCrashed,
+    });
   }
 
   /** Whether the program has exited. If it has just died, waits until its descendants are gone too. */

@@ -5,10 +5,10 @@ import { groupBy } from '../../../src/history/group-by.js';
 import type { History } from '../../../src/history/history.js';
 import { exitNote, overloadNote, phaseStart, type ExitNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
-import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
+import type { Anomaly, Checker, CheckResult, UnknownReason } from '../../../src/plugin/checker.js';
 import { NS_PER_MS, NS_PER_S } from '../../../src/time/clock.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import { exitWords, OUT_OF_MEMORY } from '../../shared/exits.js';
+import { exitWords, mayBeHabit, OUT_OF_MEMORY, UNKNOWN_STATUS } from '../../shared/exits.js';
 import { nameOf } from '../../shared/finding-names.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
 import { withShortPanic } from '../../shared/panics.js';
@@ -20,13 +20,14 @@ import { BEFORE_FAULTS, faultBefore } from './fault-before.js';
 import { isKnownIn } from './known.js';
 import { EXCUSES, LogExcuses, type Excuse } from './log-excuses.js';
 import { recoveryStory } from './point-cause.js';
-import { AFTERMATH_NS } from './upsets.js';
+import { AFTERMATH_NS, Upsets, type Departure } from './upsets.js';
 
 export const CRASH = 'crash';
 /** A crash says less than a wrong answer, and more than a line in a log. */
 const RANK = 999;
 const MAX_FINDINGS = 20;
 const MAX_QUOTE = 160;
+const MAX_NAME = 40;
 /** A node gives up within this time after an overload has cost it its lease. */
 const STARVED_NS = 5 * NS_PER_S;
 const NO_CRASH = { valid: true, summary: 'no node exited unexpectedly', anomalies: [] } as const;
@@ -34,6 +35,10 @@ const NO_CRASH = { valid: true, summary: 'no node exited unexpectedly', anomalie
 interface Exit extends ExitNote {
   readonly event: number;
   readonly time: number;
+}
+
+interface Doubt extends Omit<UnknownReason, 'kind'> {
+  readonly summary: string;
 }
 
 /** A run with all its unexpected exits. */
@@ -79,12 +84,14 @@ function checkCrashes(scene: Scene): CheckResult {
   const settledUntil = firstOpenFault(history);
   const crashes = exits.filter(({ isCrash, event }) => isCrash && event < settledUntil);
   const unexcused = crashes.filter((crash) => !excuses.has(crash));
-  const counted = unexcused.filter((crash) => !mayHaveStarved(crash, scene));
+  const upsets = new Upsets(plan, history);
+  const doubts = unexcused.map((crash) => doubtAbout(crash, scene, upsets));
+  const counted = unexcused.filter((_, i) => doubts[i] === undefined);
   const isKnown = ({ line, how }: Exit): boolean => isKnownIn(plan, { kind: CRASH, quote: line ?? how });
   counted.sort((a, b) => Number(isKnown(a)) - Number(isKnown(b)));
   const [first] = counted;
   if (first === undefined) {
-    if (unexcused[0] !== undefined) return starvedResult(unexcused[0]);
+    if (doubts[0] !== undefined) return doubtfulResult(doubts[0]);
     const anomalies = byLine(crashes, plan).flatMap(([crash]) => remarkOf(crash, excuses.get(crash)));
     return { valid: true, summary: 'a fault may explain every exit', anomalies };
   }
@@ -111,14 +118,50 @@ function excusesOf({ plan, history, exits }: Scene): ReadonlyMap<Exit, Excuse> {
   /** When each node last exited without an excuse. Others may follow it, but a chain of exits explains nothing. */
   const lostAt = new Map<string, number>();
   for (const exit of exits) {
-    const { node, time, how, line = how, mayBeDeliberate } = exit;
+    const { node, time, mayBeDeliberate } = exit;
     const isOrphaned = [...lostAt].some(([other, at]) => other !== node && time <= at + AFTERMATH_NS);
     const excuse =
-      ofFaults.excuseForCrash({ ...exit, line }) ?? (mayBeDeliberate && isOrphaned ? 'orphaned' : undefined);
+      ofFaults.excuseForCrash(departureOf(exit)) ?? (mayBeDeliberate && isOrphaned ? 'orphaned' : undefined);
     if (excuse === undefined) lostAt.set(node, time);
     else excuses.set(exit, excuse);
   }
   return excuses;
+}
+
+function departureOf(exit: Exit): Exit & Departure {
+  return { ...exit, line: exit.line ?? exit.how, ...(exit.child !== undefined && { isChild: true }) };
+}
+
+/** Says why the run cannot decide about an exit that has no excuse, if that is so. */
+function doubtAbout(exit: Exit, scene: Scene, upsets: Upsets): Doubt | undefined {
+  const { node, how, child, mayBeDeliberate } = exit;
+  const words = exitWords(exit);
+  if (mayHaveStarved(exit, scene)) {
+    return {
+      summary: 'a node exited while the machine was overloaded',
+      brief: `${node} exited while the machine was overloaded.`,
+      message: `No fault explains its exit ${words}, but the overload may.`,
+      advice: 'Repeat the run while the machine has less to do.',
+    };
+  }
+  if (how === UNKNOWN_STATUS && mayBeDeliberate === true && exit.line === undefined) {
+    return {
+      summary: 'a server ended with an unknown status',
+      brief: `The server of ${node} ended, and its wrapper went on.`,
+      message: `No fault explains the end of ${child}. Only Linux 6.15 or later shows whether it was a crash.`,
+      advice: `Is it restarted on purpose? Then add '${child}' to ignoredLogPatterns. If not, it has crashed.`,
+    };
+  }
+  // faultline knows the deliberate exits of the other systems.
+  const hasUnknownHabits = scene.plan.logPatterns?.deaths !== undefined;
+  if (!hasUnknownHabits || !mayBeHabit(exit) || !upsets.wasInForce(departureOf(exit))) return undefined;
+  return {
+    summary: 'a node exited during a fault, perhaps on purpose',
+    brief: `${node} exited during a fault, which may be a bug or its way to give up.`,
+    message: `It exited ${words}. ${faultBefore(exit, scene.plan, scene.history)}`,
+    advice:
+      'Is that exit deliberate? Then add its message to ignoredLogPatterns. If it is a bug, add it to logPatterns.',
+  };
 }
 
 /** A node may be right to stop if the whole run stood still, or to say that it has lost others that got no time. */
@@ -131,18 +174,8 @@ function mayHaveStarved({ mayBeDeliberate, blamesSurroundings, time }: Exit, { p
   });
 }
 
-function starvedResult(exit: Exit): CheckResult {
-  return {
-    valid: 'unknown',
-    summary: 'a node exited while the machine was overloaded',
-    anomalies: [],
-    reason: {
-      kind: 'too-little-evidence',
-      brief: `${exit.node} exited while the machine was overloaded.`,
-      message: `No fault explains its exit ${exitWords(exit)}, but the overload may.`,
-      advice: 'Repeat the run while the machine has less to do.',
-    },
-  };
+function doubtfulResult({ summary, ...reason }: Doubt): CheckResult {
+  return { valid: 'unknown', summary, anomalies: [], reason: { kind: 'too-little-evidence', ...reason } };
 }
 
 /** The outcome of a call to a nemesis may yet excuse a crash during that call. */
@@ -162,7 +195,7 @@ function byLine(crashes: readonly Exit[], plan: Plan) {
 }
 
 function findingOf(crash: Exit, scene: Scene): Anomaly {
-  const { node, how, line, event, failedStart } = crash;
+  const { node, how, line, event, failedStart, child } = crash;
   const verb = failedStart === undefined ? verbOf(crash) : 'failed to restart';
   const when = isInTrial(crash, scene) ? ' during the trial' : '';
   const finding = { kind: CRASH, quote: line ?? how, advice: adviceOn(crash), ops: [event], rank: RANK };
@@ -171,10 +204,11 @@ function findingOf(crash: Exit, scene: Scene): Anomaly {
     return { ...finding, brief, message: `${brief} ${causeOf(crash, scene)}` };
   }
   const start = `${node} ${verb}${when}`;
+  const subject = child === undefined ? start : `The process ${clip(child, MAX_NAME)} of ${start}`;
   const room = MAX_SENTENCE - `${start}: "".`.length;
   return {
     ...finding,
-    brief: line === undefined ? `${start} with ${how}.` : `${start}: "${clip(withShortPanic(line), room)}".`,
+    brief: line === undefined ? `${subject} with ${how}.` : `${start}: "${clip(withShortPanic(line), room)}".`,
     message: `${start} ${exitWords(crash)}. ${causeOf(crash, scene)}`,
   };
 }

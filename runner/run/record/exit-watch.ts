@@ -1,10 +1,11 @@
-import { labelOf, type Node } from '../../../src/control/cluster.js';
+import { labelOf, type ChildDeath, type Node } from '../../../src/control/cluster.js';
+import { getsClients } from '../../../src/control/tiers.js';
 import { phaseOf, type ExitNote, type Phase } from '../../../src/history/notes.js';
 import { joinedPatterns } from '../../../src/plugin/log-patterns.js';
 import type { System } from '../../../src/plugin/system.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
-import { describeExit, describeFailedStart, isFromOutside } from '../../shared/exits.js';
+import { describeChildDeath, describeExit, describeFailedStart, isFromOutside } from '../../shared/exits.js';
 import { lastLoggedMs } from '../../store/log-growth.js';
 import { GONE_NOTE } from './gone-servers.js';
 import type { Recording } from './recording.js';
@@ -13,6 +14,8 @@ const POLL_MS = 50;
 const REPORT_MS = 500;
 /** A program that lives this long after a stack trace has handled it. */
 const QUIET_MS = 2000;
+/** How long the entrypoint of a server may still be setting it up in the background once it is ready. */
+const SETUP_MS = 10_000;
 
 /** Makes each unexpected exit from now on an event of the history, and ends a run that such an exit has spoiled. */
 export class ExitWatch implements Disposable {
@@ -20,11 +23,25 @@ export class ExitWatch implements Disposable {
   /** Aborts at the first exit that ends a trial, because it is certainly no mistake in the user's setup. */
   readonly crashed: AbortSignal = this.#crash.signal;
   #seen: number;
+  #isOver = false;
   #cancel: (() => void) | undefined;
 
   constructor(private readonly recording: Recording) {
     this.#seen = recording.run.cluster.unexpectedExits().length;
     this.#poll();
+  }
+
+  /** Also notes the deaths of processes whose wrapper lives on. */
+  async watchChildren(): Promise<void> {
+    const { plan, run } = this.recording;
+    // The servers that faultline knows exit, or say so, if one of their forks dies.
+    const includesForks = plan.logPatterns?.deaths !== undefined;
+    const watch = async (node: Node): Promise<void> => {
+      // An application is prepared before it starts.
+      const setupMs = run.system.countsOnRestarts === true && getsClients(node) ? 0 : stretched(SETUP_MS);
+      await node.watchChildren?.({ setupMs, includesForks, onDeath: (death) => this.#noteChild(node, death) });
+    };
+    await Promise.all(run.cluster.nodes.map(watch));
   }
 
   /** Notes the exits since the last look. */
@@ -52,7 +69,15 @@ export class ExitWatch implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.#isOver = true;
     this.#cancel?.();
+  }
+
+  #noteChild({ name }: Node, death: ChildDeath): void {
+    const { run, recorder, signal } = this.recording;
+    if (this.#isOver || signal.aborted || this.#phase === 'done') return;
+    const note = describeChildDeath(name, death, { ...joinedPatterns(run.system), wasQuiet: this.#wasQuiet(name) });
+    if (note !== undefined) recorder.note('monitor', 'exit', note);
   }
 
   /** A durable node bears a kill like any other fault of the load, but not while its recovery is being timed. */

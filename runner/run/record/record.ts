@@ -171,6 +171,7 @@ async function recordPhases(
   const { restartDelayMs } = run.system;
   using _delay = restartDelayMs === undefined ? undefined : new RestartDelay(run, restartDelayMs, signal);
   using exits = plan.checksCrashes === true ? new ExitWatch(recording) : undefined;
+  await exits?.watchChildren();
   if (!(await unlessBreached(run.cluster, starting, (limit) => survivesSetUp(recording, exits, limit)))) {
     await fetchLogs(run);
     recording.begin('done');

@@ -1,0 +1,153 @@
+/**
+ * Notices the deaths that a wrapper hides, such as a shell loop or a supervisor. The program in process-watcher/ reports
+ * every end of a descendant, and this module picks those that are abnormal in any system.
+ */
+import { statSync } from 'node:fs';
+import { constants } from 'node:os';
+import { basename } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
+import type { Clock } from '../../../src/index.js';
+import { lastOutput, type ChildDeath, type ChildWatchRequest } from '../../../src/internal.js';
+import { endsWithin } from '../async.js';
+import { tryOr } from '../fallback.js';
+import { readLogEnd } from './log-end.js';
+
+/** No supervisor sends these, and no program raises them on purpose. */
+const BAD_ACCESSES: readonly string[] = ['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE'];
+/** A process that ends sooner may have been a probe for a feature of the processor. */
+const PROBE_MS = 1000;
+/** How long the last output of a process may take to reach the log. */
+const LOG_MS = 100;
+/** A wrapper that exits within this time hides nothing. */
+const WRAPPER_MS = 1000;
+const START_MS = 5000;
+const SIGNAL_BITS = 0x7f;
+const SCRIPT = /^[^-].*\.[a-z]{2,3}$/;
+
+/** One start of a node's program. */
+export interface Incarnation {
+  readonly logPath: string;
+  /** Whether its processes may end now, because of a fault. */
+  mayEnd(): boolean;
+  /** Whether the program itself has exited unexpectedly, which is reported anyway. */
+  hasCrashed(): Promise<boolean>;
+}
+
+interface Descendant {
+  readonly pid: number;
+  readonly parent: number;
+  /** Whether it runs the code of its parent, as a worker or a backend does. Its status means what the parent likes. */
+  readonly isFork: boolean;
+  readonly ports: readonly number[];
+  readonly command: string;
+}
+
+interface End extends Descendant, Pick<ChildDeath, 'code' | 'signal'> {
+  readonly watchedMs: number;
+}
+
+/** Watches all incarnations of a node's program. The first shows which processes make up the ready node. */
+export class ChildWatch {
+  readonly #request: ChildWatchRequest;
+  readonly #clock: Clock;
+  /** The ports of the ready node, and the command lines of its programs with and without one. */
+  readonly #ports = new Set<number>();
+  readonly #servers = new Set<string>();
+  readonly #others = new Set<string>();
+  /** The parents of processes that have just died. They may only pass the status on. */
+  readonly #bereaved = new Set<number>();
+  #knowsNode = false;
+  /** Where the output since the last death begins in the log. */
+  #logStart = 0;
+
+  constructor(request: ChildWatchRequest, clock: Clock) {
+    this.#request = request;
+    this.#clock = clock;
+  }
+
+  /** Reads the output of a watcher. Resolves once that is watching, or has failed. */
+  async follow(output: Readable, incarnation: Incarnation): Promise<void> {
+    const isFirst = !this.#knowsNode;
+    this.#knowsNode = true;
+    this.#logStart = sizeOf(incarnation.logPath);
+    const begun = Promise.withResolvers<void>();
+    const hear = (line: string): void => {
+      const [event, ...fields] = line.split(' ');
+      if (event === 'running' && isFirst) this.#learn(descendantIn(fields));
+      if (event === 'watching') begun.resolve();
+      if (event === 'ended') this.#judge(endIn(fields), incarnation);
+    };
+    createInterface({ input: output }).on('line', hear).on('close', begun.resolve);
+    await endsWithin(begun.promise, START_MS, this.#clock);
+  }
+
+  #learn({ isFork, ports, command }: Descendant): void {
+    for (const port of ports) this.#ports.add(port);
+    if (!isFork) (ports.length > 0 ? this.#servers : this.#others).add(command);
+  }
+
+  #judge(end: End, incarnation: Incarnation): void {
+    if (incarnation.mayEnd()) return;
+    // A program that can finish its work is a job, and may fail if it is repeated after a restart.
+    if (end.code === 0 && !end.isFork) this.#others.delete(end.command);
+    const passesOn = this.#bereaved.has(end.pid);
+    if (!passesOn && !this.#isAbnormal(end)) return;
+    this.#bereaved.add(end.parent);
+    this.#clock.after(WRAPPER_MS, () => this.#bereaved.delete(end.parent));
+    // The node may be gone before the report is complete.
+    if (!passesOn) this.#report(end, incarnation).catch(() => undefined);
+  }
+
+  #isAbnormal({ code, signal, isFork, ports, command, watchedMs }: End): boolean {
+    if (code === 0) return false;
+    const listens = ports.some((port) => this.#ports.has(port));
+    // Without a status, only the loss of a server is suspicious.
+    if (code === null && signal === null) return listens;
+    if (listens || (BAD_ACCESSES.includes(signal ?? '') && watchedMs >= PROBE_MS)) return true;
+    if (isFork) return false;
+    return this.#servers.has(command) || (this.#others.has(command) && watchedMs >= this.#request.setupMs);
+  }
+
+  async #report({ code, signal, command }: End, incarnation: Incarnation): Promise<void> {
+    await this.#clock.sleep(LOG_MS);
+    const tail = lastOutput(readLogEnd(incarnation.logPath, this.#logStart));
+    this.#logStart = sizeOf(incarnation.logPath);
+    await this.#clock.sleep(WRAPPER_MS);
+    if (!(await incarnation.hasCrashed())) this.#request.onDeath({ code, signal, tail, name: nameOf(command) });
+  }
+}
+
+function descendantIn([pid, parent, kind, ports = '', command = '']: readonly string[]): Descendant {
+  return {
+    pid: Number(pid),
+    parent: Number(parent),
+    isFork: kind === 'fork',
+    ports: ports === '' ? [] : ports.split(',').map(Number),
+    command: Buffer.from(command, 'hex').toString(),
+  };
+}
+
+function endIn(fields: readonly string[]): End {
+  const [status, watchedMs] = fields.slice(-2);
+  return { ...descendantIn(fields), ...statusIn(Number(status)), watchedMs: Number(watchedMs) };
+}
+
+/** Decodes a status of wait(2). */
+function statusIn(status: number): Pick<End, 'code' | 'signal'> {
+  if (Number.isNaN(status)) return { code: null, signal: null };
+  const number = status & SIGNAL_BITS;
+  if (number === 0) return { code: status >> 8, signal: null };
+  const [signal = `signal ${number}`] = Object.entries(constants.signals).find(([, each]) => each === number) ?? [];
+  return { code: null, signal };
+}
+
+/** The program and its script, such as `node worker.js`. Other arguments may be secret. */
+function nameOf(command: string): string {
+  const [program = '', script = ''] = command.split(/[\0 ]/).map((word) => basename(word));
+  return SCRIPT.test(script) ? `${program} ${script}` : program;
+}
+
+function sizeOf(path: string): number {
+  return tryOr(() => statSync(path).size, 0);
+}
