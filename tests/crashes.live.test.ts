@@ -22,7 +22,7 @@ require('node:http').createServer(({ url }, response) => {
 }).listen(Number(port), '127.0.0.1');
 `;
 
-const adapter = (program: string, fields: string, wrapper: readonly string[]): string => `
+const adapter = (command: readonly string[], fields: string): string => `
 import { defineSystem } from 'faultline';
 const get = (node, path, signal) => fetch('http://127.0.0.1:' + node.endpoint('client').port + '/' + path, { signal });
 export default defineSystem({
@@ -32,7 +32,7 @@ export default defineSystem({
   workloads: ['register'],
   start: (node) => node.start({
     logFile: 'program.log',
-    argv: [...${JSON.stringify(wrapper)}, process.execPath, ${JSON.stringify(program)}, String(node.listen('client').port), node.dataDir + '/log'],
+    argv: [...${JSON.stringify(command)}, String(node.listen('client').port), node.dataDir + '/log'],
   }),
   ready: async (node, run, signal) => {
     while (!(await get(node, 'ready', signal).catch(() => false))) await run.clock.sleep(50, signal);
@@ -63,7 +63,7 @@ interface Variant {
 async function testWith({ fields = '', wrapper = [] }: Variant, request: number, mishap: string, ...more: string[]) {
   const base = join(folder, `${++runs}`);
   writeFileSync(`${base}.cjs`, server(request, mishap));
-  writeFileSync(`${base}.mjs`, adapter(`${base}.cjs`, fields, wrapper));
+  writeFileSync(`${base}.mjs`, adapter([...wrapper, process.execPath, `${base}.cjs`], fields));
   const options = '--system fragile --nodes 1 --nemesis none --links relays --seed 1'.split(' ');
   const { exitCode, stderr } = await faultline(
     'test',
@@ -133,6 +133,12 @@ describe('a server in a shell loop', { timeout: 120_000 }, () => {
     const ran = await testWith({ wrapper }, 50, 'process.exit(3)');
     expect(ran.headline, ran.stderr).toMatch(/^The process node \d+\.cjs of n1 exited with exit code 3\.$/);
     expect((await faultline('check', ran.dir)).exitCode).toBe(EXIT.invalid);
+  });
+
+  it('voids the run if a kill from outside may have cost its data', async () => {
+    const ran = await testWith({ wrapper, fields: 'durable: false,' }, 50, "process.kill(process.pid, 'SIGKILL')");
+    expect(ran.verdict, ran.stderr).toBe('unknown');
+    expect(ran.headline).toMatch(/^n1 was killed from outside/);
   });
 
   it('is VALID if it is recycled, beside a check that keeps failing', async () => {

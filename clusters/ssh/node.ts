@@ -1,3 +1,4 @@
+import type { EventEmitter } from 'node:events';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -15,7 +16,7 @@ import {
   type ProgramSpec,
   type ProgramState,
 } from '../../src/index.js';
-import { learnSecretsOfProgram } from '../../src/internal.js';
+import { learnSecretsOfProgram, type ChildDeath, type ChildWatchRequest } from '../../src/internal.js';
 import { remoteFiles } from '../shared/disks/remote-files.js';
 import { noPort } from '../shared/programs/node-errors.js';
 import { download, upload } from './access/files.js';
@@ -24,12 +25,16 @@ import { servicePath, type Installed } from './programs.js';
 
 const EXEC_TIMEOUT_MS = 30_000;
 
+/** Passes on the deaths that a keeper reports. */
+export type Deaths = EventEmitter<{ death: [ChildDeath] }>;
+
 export interface SshNodeSpec {
   readonly name: string;
   readonly index: number;
   readonly runDir: string;
   readonly installed: Installed;
   readonly keeper: KeeperClient;
+  readonly deaths: Deaths;
   /** Ports that the program listens on, by name. */
   readonly ports: ReadonlyMap<string, number>;
   /** Where the controller reaches them. */
@@ -124,6 +129,11 @@ export class SshNode implements Node {
 
   async state(): Promise<ProgramState> {
     return this.#spec.keeper.state();
+  }
+
+  async watchChildren({ onDeath, ...request }: ChildWatchRequest): Promise<void> {
+    this.#spec.deaths.on('death', onDeath);
+    await this.#spec.keeper.watchChildren(request);
   }
 
   expectEnd(expected: boolean): void {

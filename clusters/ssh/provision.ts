@@ -1,3 +1,4 @@
+import { EventEmitter } from 'node:events';
 import { join, posix } from 'node:path';
 import { isIPv4 } from 'node:net';
 import {
@@ -9,7 +10,7 @@ import {
   type ProvisionRequest,
   type UnexpectedExit,
 } from '../../src/index.js';
-import { stretched } from '../../src/internal.js';
+import { stretched, type ChildDeath } from '../../src/internal.js';
 import { allOf } from '../shared/async.js';
 import { connectHelper } from '../shared/helpers/helper-client.js';
 import { linkCapabilities, needsLinks } from '../shared/links/means.js';
@@ -26,7 +27,7 @@ import {
   type KeeperClient,
   type KeeperConfig,
 } from './host/keeper-requests.js';
-import { SshNode } from './node.js';
+import { SshNode, type Deaths } from './node.js';
 import { ask, attachCommand, install, removeFolder, visit, type Installed } from './programs.js';
 import { Tether } from './tether.js';
 import { openTunnels } from './tunnel.js';
@@ -64,7 +65,10 @@ export async function provisionSsh(request: ProvisionRequest, context: ClusterCo
   request.signal.throwIfAborted();
   refuseTwins(seats);
   const members = await allOf(
-    seats.map(async (seat) => ({ ...seat, agent: await startKeeper(seat, request, context, folders) })),
+    seats.map(async (seat) => {
+      const deaths: Deaths = new EventEmitter();
+      return { ...seat, deaths, agent: await startKeeper(seat, request, context, folders, deaths) };
+    }),
   );
   request.signal.throwIfAborted();
   const nodes = await allOf(
@@ -158,6 +162,7 @@ async function startKeeper(
   request: ProvisionRequest,
   { defer, onLost, onUnexpectedExit }: ClusterContext,
   folders: Set<Installed>,
+  deaths: Deaths,
 ): Promise<KeeperClient> {
   const { name, index, installed, address, ports } = seat;
   const { host, folder } = installed;
@@ -192,6 +197,7 @@ async function startKeeper(
     },
     onEvent: (event) => {
       if (event['event'] === 'unexpected-exit') onUnexpectedExit(event['exit'] as UnexpectedExit);
+      else if (event['event'] === 'child-death') deaths.emit('death', event['death'] as ChildDeath);
       else if (event['event'] === 'links-gone' && !over)
         onLost(
           new FaultlineError(

@@ -93,10 +93,11 @@ export function describeChildDeath(node: string, death: ChildDeath, rule: CrashR
   const { name: child, ...end } = death;
   const isUnknown = end.code === null && end.signal === null;
   const signal = signalOf({ node, ...end });
-  if (signal !== undefined && !FATAL_SIGNALS.includes(signal)) return undefined;
-  // Whatever has kept the node alive may well count on restarting its workers.
+  if (signal !== undefined && signal !== 'SIGKILL' && !FATAL_SIGNALS.includes(signal)) return undefined;
   const exit = { node, ...end, ...(isUnknown && { signal: UNKNOWN_STATUS }) };
-  const note = describeExit(exit, { ...rule, countsOnRestarts: true });
+  // A program for Node.js commonly leaves its errors to the supervisor.
+  const countsOnRestarts = rule.countsOnRestarts ?? linesOf(end.tail).some((line) => isLine(line, 'lastLine'));
+  const note = describeExit(exit, { ...rule, countsOnRestarts });
   const isDeclared = matchesAny(rule.ignoredLogPatterns ?? [], child);
   return { ...note, child, isCrash: note.isCrash && !isDeclared };
 }

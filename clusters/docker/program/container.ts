@@ -98,7 +98,7 @@ export class ProgramContainer {
       if (life === this.#life) await this.isOver();
       return life?.hasCrashed === true;
     };
-    return { logPath: this.#logPath, mayEnd: () => life?.asked !== false, hasCrashed };
+    return { logPath: this.#logPath, mayEnd: () => life?.asked !== false || life.starved === 'now', hasCrashed };
   }
 
   /** Sets whether this incarnation may exit from now on without counting as a crash. */

@@ -77,7 +77,7 @@ export class ContainerWatcher {
 
   async #hasWrapper(program: ProgramContainer, { includesForks }: ChildWatchRequest): Promise<boolean> {
     const listing = this.#spec.docker.getContainer(program.id).top({ ps_args: '-o pid,ppid,f,comm' });
-    const answer = await withDeadline('listing the processes', listing).catch(() => undefined);
+    const answer: unknown = await withDeadline('listing the processes', listing).catch(() => undefined);
     // The ps of some engines lacks these columns.
     if (answer === undefined) return program.alive;
     const { Processes: rows } = answer as { readonly Processes: readonly (readonly string[])[] };

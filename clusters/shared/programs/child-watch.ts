@@ -1,6 +1,6 @@
 /**
- * Notices the deaths that a wrapper hides, such as a shell loop or a supervisor. The program in process-watcher/ reports
- * every end of a descendant, and this module picks those that are abnormal in any system.
+ * Notices the deaths that a wrapper hides, such as a shell loop or a supervisor. The program in process-watcher/
+ * reports every end of a descendant, and this module picks those that are abnormal in any system.
  */
 import { statSync } from 'node:fs';
 import { constants } from 'node:os';

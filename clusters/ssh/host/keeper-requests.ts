@@ -50,6 +50,8 @@ export const KEEPER_REQUESTS = {
   signal: request({ signal: z.enum(['SIGKILL', 'SIGTERM', 'SIGSTOP', 'SIGCONT']) }, DONE, SLOW_MS),
   state: request({}, z.enum(['running', 'paused', 'stopped']), SLOW_MS),
   lastEnd: request({}, maybe(programEnd), SLOW_MS),
+  /** Each death becomes a `child-death` event. */
+  watchChildren: request({ setupMs: z.number(), includesForks: z.boolean() }, DONE, SLOW_MS),
   expectEnd: request({ expected: z.boolean() }, DONE, SLOW_MS),
   exec: request({ argv, timeoutMs: z.number().positive(), input: z.string().exactOptional() }, execResult),
   wipe: request({}, DONE),

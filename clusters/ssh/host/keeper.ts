@@ -40,7 +40,7 @@ export class Keeper {
       onUnexpectedExit: (exit) => tell({ event: 'unexpected-exit', exit }),
     });
     this.#links = config.links ? new LinkAgent(config, rootPrefix, tell) : undefined;
-    this.perform = dispatcher(KEEPER_REQUESTS, this.#handlers(this.#node));
+    this.perform = dispatcher(KEEPER_REQUESTS, this.#handlers(this.#node, tell));
   }
 
   async prepare(): Promise<void> {
@@ -52,7 +52,7 @@ export class Keeper {
     await allOf([this.#node[Symbol.asyncDispose](), this.#links?.[Symbol.asyncDispose]()]);
   }
 
-  #handlers(node: ProcessNode): Handlers<typeof KEEPER_REQUESTS> {
+  #handlers(node: ProcessNode, tell: (event: Message) => void): Handlers<typeof KEEPER_REQUESTS> {
     const { disk } = node;
     return {
       setup: (question) => this.#agent().setup(question),
@@ -71,6 +71,8 @@ export class Keeper {
       state: () => node.state(),
       lastEnd: () => node.lastEnd(),
       expectEnd: ({ expected }) => node.expectEnd(expected),
+      watchChildren: (request) =>
+        node.watchChildren({ ...request, onDeath: (death) => tell({ event: 'child-death', death }) }),
       exec: ({ argv, ...options }) => node.exec(argv, options),
       wipe: () => node.wipe(),
       setClock: ({ setting }) => node.setClock(setting),

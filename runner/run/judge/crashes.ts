@@ -37,7 +37,8 @@ interface Exit extends ExitNote {
   readonly time: number;
 }
 
-interface Doubt extends Omit<UnknownReason, 'kind'> {
+/** Why a run cannot decide about an exit. */
+export interface Doubt extends Omit<UnknownReason, 'kind'> {
   readonly summary: string;
 }
 
@@ -154,11 +155,18 @@ function doubtAbout(exit: Exit, scene: Scene, upsets: Upsets): Doubt | undefined
   }
   // faultline knows the deliberate exits of the other systems.
   const hasUnknownHabits = scene.plan.logPatterns?.deaths !== undefined;
+  // The user has already called a known finding a bug.
+  if (isKnownIn(scene.plan, { kind: CRASH, quote: exit.line ?? how })) return undefined;
   if (!hasUnknownHabits || !mayBeHabit(exit) || !upsets.wasInForce(departureOf(exit))) return undefined;
+  return doubtOfHabit(node, `It exited ${words}. ${faultBefore(exit, scene.plan, scene.history)}`);
+}
+
+/** Asks about an exit during a fault, when only its message could tell a bug from a deliberate stop. */
+export function doubtOfHabit(node: string, message: string): Doubt {
   return {
     summary: 'a node exited during a fault, perhaps on purpose',
     brief: `${node} exited during a fault, which may be a bug or its way to give up.`,
-    message: `It exited ${words}. ${faultBefore(exit, scene.plan, scene.history)}`,
+    message,
     advice:
       'Is that exit deliberate? Then add its message to ignoredLogPatterns. If it is a bug, add it to logPatterns.',
   };
@@ -174,7 +182,7 @@ function mayHaveStarved({ mayBeDeliberate, blamesSurroundings, time }: Exit, { p
   });
 }
 
-function doubtfulResult({ summary, ...reason }: Doubt): CheckResult {
+export function doubtfulResult({ summary, ...reason }: Doubt): CheckResult {
   return { valid: 'unknown', summary, anomalies: [], reason: { kind: 'too-little-evidence', ...reason } };
 }
 
@@ -229,7 +237,15 @@ function remarkOf(crash: Exit, excuse: Excuse | undefined): readonly Anomaly[] {
   if (excuse === undefined) return [];
   const why = `That does not count, because its last output was written ${EXCUSES[excuse]}.`;
   const what = `${crash.node} ${verbOf(crash)} ${exitWords(crash)}`;
-  return [{ kind: 'excused-crash', message: `${what}. ${why}`, ops: [crash.event] }];
+  const remark = { kind: 'excused-crash', message: `${what}. ${why}`, ops: [crash.event] };
+  if (crash.child === undefined) return [remark];
+  // The exit of a node's own program has a warning anyway.
+  return [
+    {
+      ...remark,
+      brief: `The process ${clip(crash.child, MAX_NAME)} of ${crash.node} exited, but a fault may explain that.`,
+    },
+  ];
 }
 
 function isInTrial({ event }: Exit, { history }: Scene): boolean {

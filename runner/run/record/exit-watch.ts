@@ -5,7 +5,13 @@ import { joinedPatterns } from '../../../src/plugin/log-patterns.js';
 import type { System } from '../../../src/plugin/system.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
-import { describeChildDeath, describeExit, describeFailedStart, isFromOutside } from '../../shared/exits.js';
+import {
+  describeChildDeath,
+  describeExit,
+  describeFailedStart,
+  isFromOutside,
+  type CrashRule,
+} from '../../shared/exits.js';
 import { lastLoggedMs } from '../../store/log-growth.js';
 import { GONE_NOTE } from './gone-servers.js';
 import type { Recording } from './recording.js';
@@ -52,9 +58,7 @@ export class ExitWatch implements Disposable {
     for (const exit of run.cluster.unexpectedExits().slice(this.#seen)) {
       this.#seen++;
       const describe = recovering.delete(exit.node) ? describeFailedStart : describeExit;
-      const { countsOnRestarts } = run.system;
-      const rule = { ...joinedPatterns(run.system), countsOnRestarts, wasQuiet: this.#wasQuiet(exit.node) };
-      const note = describe(exit, rule);
+      const note = describe(exit, this.#ruleFor(exit.node));
       recorder.note('monitor', 'exit', note);
       if (isFromOutside(note)) this.#endIfSpoiled(note);
       if (note.isCrash && !this.#mayBeSetUpWrong(note)) this.#crash.abort(new Error(`${note.node} crashed`));
@@ -73,11 +77,15 @@ export class ExitWatch implements Disposable {
     this.#cancel?.();
   }
 
-  #noteChild({ name }: Node, death: ChildDeath): void {
+  #noteChild(node: Node, death: ChildDeath): void {
+    const { name } = node;
     const { run, recorder, signal } = this.recording;
     if (this.#isOver || signal.aborted || this.#phase === 'done') return;
-    const note = describeChildDeath(name, death, { ...joinedPatterns(run.system), wasQuiet: this.#wasQuiet(name) });
-    if (note !== undefined) recorder.note('monitor', 'exit', note);
+    const note = describeChildDeath(name, death, this.#ruleFor(name));
+    if (note === undefined) return;
+    recorder.note('monitor', 'exit', note);
+    // A supervisor may kill a process that hangs, which spoils the run only if that costs data.
+    if (isFromOutside(note) && !survivesKills(node, run.system)) this.#endIfSpoiled(note);
   }
 
   /** A durable node bears a kill like any other fault of the load, but not while its recovery is being timed. */
@@ -107,6 +115,11 @@ export class ExitWatch implements Disposable {
     const { system, cluster } = this.recording.run;
     const isOfProject = cluster.nodes.some(({ name, instance }) => name === node && instance !== undefined);
     return system.countsOnRestarts === true || (isOfProject && mayBeDeliberate === true);
+  }
+
+  #ruleFor(node: string): CrashRule {
+    const { system } = this.recording.run;
+    return { ...joinedPatterns(system), countsOnRestarts: system.countsOnRestarts, wasQuiet: this.#wasQuiet(node) };
   }
 
   #wasQuiet(node: string): boolean {

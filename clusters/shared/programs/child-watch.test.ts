@@ -1,0 +1,63 @@
+import { PassThrough } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
+import { describe, expect, it } from 'vitest';
+import { realClock } from '../../../src/index.js';
+import { ChildWatch } from './child-watch.js';
+
+const SEGV = 11;
+const exitCode = (code: number): number => code << 8;
+
+function processOf(pid: number, parent: number, kind: 'fork' | 'program', ports: string, command: string): string {
+  return `${pid} ${parent} ${kind} ${ports} ${Buffer.from(command.replaceAll(' ', '\0')).toString('hex')}`;
+}
+
+const NPM = processOf(2, 1, 'program', '', 'npm start');
+const SERVER = processOf(3, 2, 'program', '80', 'node api.js');
+const BACKEND = processOf(4, 3, 'fork', '', 'node api.js');
+const WORKER = processOf(5, 1, 'program', '', 'python3 /app/worker.py --password x');
+const LATER = processOf(6, 1, 'program', '81', 'socat');
+const ended = (who: string, status: number | 'unknown', ms = 20_000): string => `ended ${who} ${status} ${ms}`;
+
+/** The names of the processes that are reported if the watcher prints these lines once the node is ready. */
+async function deathsAfter(lines: readonly string[], { mayEnd = false, hasCrashed = false } = {}): Promise<string[]> {
+  const names: string[] = [];
+  const clock = Object.assign(Object.create(realClock()) as ReturnType<typeof realClock>, {
+    sleep: async () => undefined,
+    after: () => () => undefined,
+  });
+  const watch = new ChildWatch(
+    { setupMs: 10_000, includesForks: true, onDeath: ({ name }) => names.push(name) },
+    clock,
+  );
+  const running = [NPM, SERVER, BACKEND, WORKER].map((who) => `running ${who}`);
+  const output = new PassThrough().end([...running, 'watching', ...lines].join('\n'));
+  await watch.follow(output, { logPath: '', mayEnd: () => mayEnd, hasCrashed: async () => hasCrashed });
+  await setImmediate();
+  return names;
+}
+
+describe('the watch of a node', () => {
+  it.each([
+    ['a server, but not the wrapper that passes its status on', [ended(SERVER, 256), ended(NPM, 256)], 'node api.js'],
+    ['a server whose status is unknown', [ended(SERVER, 'unknown')], 'node api.js'],
+    ['a worker that fails', [ended(WORKER, exitCode(3))], 'python3 worker.py'],
+    ['a bad memory access of a fork', [ended(BACKEND, SEGV)], 'node api.js'],
+  ])('reports %s', async (_, lines, name) => {
+    expect(await deathsAfter(lines)).toEqual([name]);
+  });
+
+  it.each([
+    ['a server that is recycled', [ended(SERVER, 0)]],
+    ['the exit code of a fork', [ended(BACKEND, exitCode(1))]],
+    ['a step of the setup', [ended(WORKER, exitCode(1), 3000)]],
+    ['a job that has succeeded before', [ended(WORKER, 0), ended(WORKER, exitCode(1))]],
+    ['a program that the ready node did not have', [ended(LATER, exitCode(1))]],
+    ['a worker whose status is unknown', [ended(WORKER, 'unknown')]],
+  ])('ignores %s', async (_, lines) => {
+    expect(await deathsAfter(lines)).toEqual([]);
+  });
+
+  it.each([{ mayEnd: true }, { hasCrashed: true }])('ignores a death if the program has %o', async (state) => {
+    expect(await deathsAfter([ended(SERVER, SEGV)], state)).toEqual([]);
+  });
+});
