@@ -65,6 +65,8 @@ const ENTRIES = {
   ...systemPrograms(),
   'link-agent': 'dist/clusters/shared/helpers/agent-program.js',
   'power-layer': 'dist/clusters/shared/power/layer-program.js',
+  'watch-launcher': 'dist/clusters/local/watch/launch-program.js',
+  'watch-supervisor': 'dist/clusters/local/watch/supervisor-program.js',
   'docker-clocks': 'dist/clusters/docker/clocks/clock-program.js',
   'container-files': 'dist/clusters/docker/attach/survival/files-program.js',
   'name-filter': 'dist/clusters/docker/compose/names/filter-program.js',

@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -34,15 +34,25 @@ function run(command: readonly [string, ...string[]]) {
 
 const faultline = (...argv: readonly string[]) => run([process.execPath, BIN, ...argv]);
 
-async function runTest(name: string, argv: readonly string[], path = process.env['PATH']) {
+async function runTest(name: string, argv: readonly string[], path = process.env['PATH'], as: readonly string[] = []) {
   const common = ['--rate', '20', '--seed', '1', '--results', name];
-  const { exitCode, stderr } = await run(['env', `PATH=${path}`, process.execPath, BIN, 'test', ...argv, ...common]);
+  const { exitCode, stderr } = await run([
+    'env',
+    `PATH=${path}`,
+    ...as,
+    process.execPath,
+    BIN,
+    'test',
+    ...argv,
+    ...common,
+  ]);
   const read = (file: string): string => readFileSync(join(folder, name, 'latest', file), 'utf8');
   return {
     exitCode,
     stderr,
     results: JSON.parse(read('results.json')) as StoredResults,
     history: read('history.ndjson'),
+    read,
   };
 }
 
@@ -105,6 +115,35 @@ describe.concurrent('on relays, nodes that tell each other where they are', () =
     },
   );
 });
+
+it.skipIf(process.platform !== 'linux').concurrent(
+  'connections that last an instant make the verdict unknown, also if the client has a native module',
+  { timeout: 120_000 },
+  async () => {
+    const adapter = fileURLToPath(new URL('gossip/native-adapter.mjs', import.meta.url));
+    const argv = [...SYSTEM.with(1, adapter), '-o', 'pokes=n1', '--nemesis', 'partition', '--time', '5s'];
+    const { exitCode, stderr, results } = await runTest('pokes', argv);
+    expect([exitCode, results.troubles], stderr).toEqual([2, []]);
+    expect(results.cause).toMatch(/^n\d is connected to n1 at 127\.0\.0\.1:\d+/);
+  },
+);
+
+const ORDINARY_USER = ['--map-user=1000', '--map-group=1000'];
+
+it.skipIf(spawnSync('unshare', [...ORDINARY_USER, 'true']).status !== 0).concurrent(
+  'the nodes of an ordinary user keep the use of setuid programs, and the run says that they were not watched',
+  { timeout: 120_000 },
+  async () => {
+    const privileged = join(folder, 'env');
+    copyFileSync('/usr/bin/env', privileged);
+    chmodSync(privileged, 0o4755);
+    const argv = [...SYSTEM, '-o', `through=${privileged}`, '--nemesis', 'partition,slow', '--time', '8s'];
+    const { exitCode, stderr, results, read } = await runTest('setuid', argv, undefined, ['unshare', ...ORDINARY_USER]);
+    expect(exitCode, stderr).toBe(0);
+    expect(results.troubles).toEqual([expect.stringContaining(`could not be watched, because they run ${privileged}`)]);
+    expect(read('nodes/n1/log/gossip.log').match(/(?<=NoNewPrivs:\s)\d/g)).toEqual(['1', '0']);
+  },
+);
 
 const obstacle = namespaceObstacle();
 

@@ -74,8 +74,8 @@ export function newFolder(): string {
 
 export function examinationOf(plan: StoredPlan, runDir: string): Examination {
   const runId = `fl-doctor-${process.pid.toString(36)}-${realClock().wallMs().toString(36)}`;
-  // Namespaces count the traffic between nodes only if a nemesis needs the links. No partition is injected.
-  const nemeses = plan.links === 'packets' && plan.nodes > 1 ? ['partition'] : plan.nemeses;
+  // Local nodes' traffic and connections are observed only if a nemesis needs the links. No partition is injected.
+  const nemeses = plan.links !== undefined && plan.nodes > 1 ? ['partition'] : plan.nemeses;
   return { plan: { ...plan, nemeses, concurrency: Math.max(2, plan.nodes), timeMs: 1000, rate: 0 }, runId, runDir };
 }
 

@@ -1,4 +1,3 @@
-import type { Node } from '../../src/control/cluster.js';
 import { detourWords } from '../../src/control/links.js';
 import { messageOf } from '../../src/errors.js';
 import { hasLocalProcesses } from '../../runner/registry/cluster-facts.js';
@@ -8,12 +7,6 @@ import type { Run } from '../../src/plugin/system.js';
 import { reviveNodes } from '../../runner/run/record/run-nodes.js';
 import { failure, notChecked, ok, type DoctorFinding } from './finding.js';
 import type { DoctorTrial } from './trial.js';
-
-/**
- * How long each node is paused, in milliseconds. Pending requests from its peers then keep open connections that might
- * otherwise be too brief to observe.
- */
-const PAUSE_MS = 300;
 
 /** Starts watching the links. Returns an error message if that fails, or undefined for a single node. */
 export async function watchLinks({ cluster, clock }: Run): Promise<LinkUse | string | undefined> {
@@ -29,14 +22,10 @@ export async function checkLinks(
   if (typeof use === 'string') return notChecked('links', `traffic between the nodes cannot be measured here: ${use}`);
   const { run } = trial;
   await reviveNodes(run, signal);
-  if (run.cluster.detours !== undefined) {
-    const work = { count: run.concurrency, together: true };
-    for (const node of run.cluster.nodes)
-      await Promise.all([inspectWhilePaused(node, run, signal), trial.perform(work)]);
-  }
+  if (run.cluster.detours !== undefined)
+    await trial.perform({ count: run.concurrency * run.cluster.nodes.length, together: true });
   const { used, detours } = await use.seen();
-  // The trial's own relays have a thread whose connections cannot be traced either. The pauses trace those of nodes.
-  const detour = detours.find(({ isUntraced }) => isUntraced !== true);
+  const [detour] = detours;
   if (detour !== undefined) return failure('links', detourWords(detour), `${detour.remedy}.`);
   if (used) return ok('links', 'traffic between the nodes uses the links, so network faults affect it');
   return silence(trial);
@@ -64,14 +53,4 @@ function silence({ run: { cluster, system }, remedies: { setting } }: DoctorTria
   const addresses = setting('needs', "['addresses']");
   if (hasRelays) remedies.push(`If they communicate over UDP, write ${addresses}; relays carry only TCP.`);
   return failure('links', unaffected, remedies.join(' '));
-}
-
-async function inspectWhilePaused(node: Node, { cluster, clock }: Run, signal: AbortSignal): Promise<void> {
-  await node.signal('SIGSTOP');
-  try {
-    await clock.sleep(PAUSE_MS, signal);
-    await cluster.detours?.();
-  } finally {
-    await node.signal('SIGCONT');
-  }
 }

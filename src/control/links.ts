@@ -130,7 +130,7 @@ export interface Detour extends LinkName {
   readonly address: string;
   /** Set if both nodes listen for UDP, and `to` does so at that address. */
   readonly isUdp?: boolean | undefined;
-  /** Set if the connections were too brief to show who made them. `from` then only repeats `to`. */
+  /** Set in older runs if the connections were too brief to show who made them. `from` then only repeats `to`. */
   readonly isUntraced?: boolean | undefined;
   /** Advice on changing the adapter so that the connection uses the links. */
   readonly remedy: string;

@@ -22,8 +22,10 @@ export default defineSystem({
   failover: false,
   // `tells` selects the address that a node announces. Three values are mistakes: `real` is its listening port, which
   // bypasses the links; `alias` needs a proxy that the program does not use; with `nothing`, each node stays alone.
-  options: { tells: 'announced', agents: 'lasting' },
-  start: (node, { cluster, systemOptions: { tells, agents } }) => {
+  // With `through`, a shell passes the node's command line to that program.
+  // With `pokes`, each node now and then connects for an instant to the client port of `itself` or of `n1`.
+  options: { tells: 'announced', agents: 'lasting', through: '', pokes: 'nobody' },
+  start: (node, { cluster, systemOptions: { tells, agents, through, pokes } }) => {
     const { port } = node.listen('peer');
     const advertised = textOf(
       tells === 'announced'
@@ -33,7 +35,9 @@ export default defineSystem({
           : node.listen('peer'),
     );
     const seed = node.name === 'n1' || tells === 'nothing' ? advertised : textOf(node.peer('n1', 'peer'));
+    const poked = { itself: node, n1: cluster.nodes[0] }[pokes];
     return [
+      ...(through === '' ? [] : ['sh', '-c', 'grep NoNewPrivs /proc/self/status; exec "$@"', 'sh', through]),
       process.execPath,
       SERVER,
       String(node.listen('client').port),
@@ -41,6 +45,7 @@ export default defineSystem({
       advertised,
       seed,
       agents,
+      String(poked?.listen('client').port ?? 0),
       ...(tells === 'announced' && node.source !== undefined ? [node.source] : []),
     ];
   },

@@ -1,9 +1,10 @@
 // A node that announces its address and learns those of the others by gossip. n1 holds the registers. All nodes
 // exchange heartbeats.
 import { Agent, createServer, request } from 'node:http';
+import { connect } from 'node:net';
 import { setInterval } from 'node:timers';
 
-const [clientPort, peerPort, advertised, seed, agents, localAddress] = process.argv.slice(2);
+const [clientPort, peerPort, advertised, seed, agents, pokedPort, localAddress] = process.argv.slice(2);
 const agent = new Agent({ keepAlive: agents === 'lasting' });
 const members = new Set([advertised]);
 /** Members that have not answered yet. */
@@ -44,3 +45,9 @@ setInterval(() => {
   if (members.size === 1 && seed !== advertised) tell(seed);
   for (const member of members) if (member !== advertised) tell(member);
 }, 50);
+
+function poke() {
+  const socket = connect(Number(pokedPort), '127.0.0.1', () => socket.resetAndDestroy()).on('error', () => {});
+}
+
+if (pokedPort !== '0') setInterval(poke, 1000);

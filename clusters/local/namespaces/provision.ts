@@ -17,7 +17,8 @@ import { bundleFolder } from '../../shared/programs/bundle-files.js';
 import { noPort } from '../../shared/programs/node-errors.js';
 import { ProcessNode, type CommonNodeSpec } from '../../shared/programs/process-node.js';
 import { packetCapabilities } from '../examine.js';
-import { UnixDetours } from '../unix-detours.js';
+import { unixDetours } from '../watch/unix-detours.js';
+import { ConnectionWatch } from '../watch/watch.js';
 import { withBootIds } from './boot-id.js';
 import { startHolder } from './holder.js';
 import { NamespaceHome, SHARED_MEMORY } from './home.js';
@@ -63,6 +64,7 @@ export async function provisionNamespaces(
     if (host === undefined) throw new FaultlineError('no-such-way', `there is no node ${to}`);
     return { host, port: ports.get(port) ?? noPort(to, port, ports) };
   };
+  const watch = await ConnectionWatch.start(request, context);
   const nodes = members.map(({ name, address, pid, cache }, index) => {
     const home = new NamespaceHome(address, pid, clock);
     return new ProcessNode({
@@ -72,10 +74,12 @@ export async function provisionNamespaces(
       ports,
       way,
       home,
+      programHome: watch.programHome(name, home),
       fill: disks[index]?.fill,
       cache,
     });
   });
+  watch.follow(nodes);
   for (const node of nodes) context.defer('stop', () => node[Symbol.asyncDispose]());
   await allOf(nodes.map((node) => node.prepare()));
   const peerPorts = request.peerPorts.flatMap((port) => ports.get(port) ?? []);
@@ -83,11 +87,14 @@ export async function provisionNamespaces(
   const capabilities = new Map(packetCapabilities(means, nodeCount));
   if (disks.length === 0) capabilities.delete('full-disk');
   if (layers.length > 0) capabilities.set('power-loss', POWER_LAYER);
-  const sockets = new UnixDetours(
+  return {
     nodes,
-    members.map(({ pid }) => pid),
-  );
-  return { nodes, net, clientLinks: new AgentClientLinks(members, clock), capabilities, detours: () => sockets.look() };
+    net,
+    clientLinks: new AgentClientLinks(members, clock),
+    capabilities,
+    detours: async () => unixDetours(await watch.crossings()),
+    warnings: () => watch.warnings(),
+  };
 }
 
 /** The commands that give a node its private folders without hiding what the run needs. */

@@ -1,5 +1,3 @@
-import { execFile } from 'node:child_process';
-import { subscribe } from 'node:diagnostics_channel';
 import { readdirSync, readlinkSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
@@ -11,8 +9,6 @@ export interface Connection {
   readonly local: Place;
   readonly remote: Place;
   readonly listens: boolean;
-  /** Whether its owner has closed it, and only the kernel still remembers it. */
-  readonly lingers: boolean;
   /** Identifies the socket among its owner's open files. It is `0` if no process holds the socket. */
   readonly inode: string;
 }
@@ -24,8 +20,6 @@ export interface Place {
 }
 
 const LISTEN = '0A';
-/** FIN_WAIT2 and TIME_WAIT. */
-const CLOSED = ['05', '06'];
 /** ::ffff:0:0/96 as the table writes it, before the four bytes of an IPv4 address. */
 const MAPPED = '0000000000000000FFFF0000';
 
@@ -56,68 +50,15 @@ export function readTable(table: Table): Promise<string> {
   return text;
 }
 
-/**
- * Reads a table in another process. The kernel returns one page per read, so a busy event loop takes ten times as long
- * for a table of thousands of rows.
- */
-export function readLongTable(table: Table): Promise<string> {
-  return new Promise((resolve) => execFile('cat', [table], { maxBuffer: 2 ** 26 }, (_error, text) => resolve(text)));
-}
-
-const MIN_RECENT = 50_000;
-
-/** A set that forgets its oldest keys, but never one of the latest MIN_RECENT. */
-export class RecentKeys {
-  #older = new Set<string>();
-  #newer = new Set<string>();
-
-  add(key: string): void {
-    if (this.#newer.size >= MIN_RECENT) [this.#older, this.#newer] = [this.#newer, new Set()];
-    this.#newer.add(key);
-  }
-
-  has(key: string): boolean {
-    return this.#newer.has(key) || this.#older.has(key);
-  }
-}
-
-interface Dialled {
-  /** Each is `local port>remote port`. */
-  readonly connections: RecentKeys;
-  /** Their remote ports. */
-  readonly ports: Set<number>;
-}
-
-let dialled: Dialled | undefined;
-
-/** The latest connections that this thread has made since the first call. */
-export function dialledByController(): Dialled {
-  if (dialled !== undefined) return dialled;
-  const latest = { connections: new RecentKeys(), ports: new Set<number>() };
-  subscribe('net.client.socket', (message) => {
-    const { socket } = message as { readonly socket: Socket };
-    // A socket that is destroyed early never emits `connect`. It has its port right after the attempt is announced.
-    socket.on('connectionAttempt', (_, port) => {
-      latest.ports.add(port);
-      const note = (): void => latest.connections.add(`${socket.localPort}>${port}`);
-      process.nextTick(note);
-      socket.once('connect', note);
-    });
-  });
-  dialled = latest;
-  return latest;
-}
-
 export function connectionsIn(table: string): readonly Connection[] {
   return table
     .split('\n')
     .slice(1)
     .flatMap((line) => {
       const [, local, remote, state = '', , , , , , inode] = line.trim().split(/\s+/);
-      const lingers = inode === '0' && CLOSED.includes(state);
       return local === undefined || remote === undefined || inode === undefined
         ? []
-        : [{ local: placeOf(local), remote: placeOf(remote), listens: state === LISTEN, lingers, inode }];
+        : [{ local: placeOf(local), remote: placeOf(remote), listens: state === LISTEN, inode }];
     });
 }
 

@@ -1,11 +1,8 @@
-// @module-tag own-process
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Cluster, Detour, Endpoint, Node } from '../../../src/index.js';
-import { connectionsIn, readLongTable, wordsOf, canTellDiallers } from './connections.js';
+import { connectionsIn, wordsOf, canTellDiallers } from './connections.js';
 import { Folder, nodeAt, provisionTest } from '../testing/cluster.js';
 import { dial, eventually } from '../testing/sockets.js';
-
-vi.mock('./connections.js', { spy: true });
 
 /** Listens on the ports before `/` and keeps connections open to the ports after it. */
 const PROGRAM = `
@@ -18,16 +15,6 @@ const PROGRAM = `
   peers.forEach(keep);
 `;
 
-/** Is connected to the second port for as long as a client is connected to the first. It confirms both changes. */
-const CALLER = `
-  const [door, peer] = process.argv.slice(1).map(Number);
-  const { connect, createServer } = require('node:net');
-  createServer({ allowHalfOpen: true }, (client) => {
-    const socket = connect(peer, '127.0.0.1', () => client.write('connected')).on('close', () => client.end());
-    client.resume().on('end', () => socket.end());
-  }).listen(door, '127.0.0.1');
-`;
-
 describe.skipIf(!canTellDiallers)(
   `connections that bypass the links${canTellDiallers ? '' : ' (skipped: requires Linux)'}`,
   () => {
@@ -38,7 +25,6 @@ describe.skipIf(!canTellDiallers)(
       cluster = await provisionTest(folder.path, 3);
     });
     afterEach(async () => {
-      vi.mocked(readLongTable).mockReset();
       await cluster[Symbol.asyncDispose]();
       await folder[Symbol.asyncDispose]();
     });
@@ -115,33 +101,6 @@ describe.skipIf(!canTellDiallers)(
       const [detour] = await eventually('the detour', async () => ((await look()).length > 0 ? look() : undefined));
       expect(detour).toMatchObject({ from: 'n2', to: 'n1', address: `127.0.0.1:${port}` });
       for (const socket of queue) socket.destroy();
-    });
-
-    it('are seen if each lasts only a moment', async () => {
-      await start(n1());
-      const [door, peer] = [n2().listen('client'), n1().listen('peer')];
-      await n2().start({
-        argv: [process.execPath, '-e', CALLER, String(door.port), String(peer.port)],
-        logFile: 'node.log',
-      });
-      async function whileConnected<T>(work: () => Promise<T>): Promise<T> {
-        const client = await eventually('n2', async () => {
-          const client = await dial(door);
-          return client.error === undefined && client;
-        });
-        await eventually('the connection', () => client.text === 'connected');
-        const result = await work();
-        client.socket.end();
-        await eventually('its end', () => client.ended);
-        return result;
-      }
-      // Each connection is open while a table is copied, and gone before the copy arrives. No ordinary look sees one.
-      const actual = await vi.importActual<{ readLongTable: typeof readLongTable }>('./connections.js');
-      vi.mocked(readLongTable).mockImplementation((table) => whileConnected(() => actual.readLongTable(table)));
-      expect([await look(), await look()]).toEqual([[], []]);
-
-      for (let i = 0; i < 20; i++) await whileConnected(async () => undefined);
-      expect(await look()).toMatchObject([{ from: 'n2', to: 'n1', address: `127.0.0.1:${peer.port}` }]);
     });
 
     it('exclude connections over links, to the same node, from clients and from commands', async () => {

@@ -1,9 +1,11 @@
 import type { Socket } from 'node:net';
 import type { Alias, ClusterContext, ClusterParts, Endpoint, ProvisionRequest } from '../../../src/index.js';
+import { SHARED_HOME } from '../../shared/programs/node-home.js';
 import { ProcessNode, type CommonNodeSpec, type ProcessNodeSpec } from '../../shared/programs/process-node.js';
 import { canTellDiallers, diallerOf, sourceOf, type Groups } from './connections.js';
 import { Detours } from './detours.js';
 import { relayCapabilities } from '../examine.js';
+import { ConnectionWatch } from '../watch/watch.js';
 import { LocalNet } from './net.js';
 import { allocatePorts } from './ports.js';
 
@@ -29,22 +31,27 @@ class RelayedNode extends ProcessNode {
 /** Creates nodes that are linked by relays. Throws FaultlineError `port-in-use`, `no-free-port` or `relay-listen`. */
 export async function provisionRelays(
   request: ProvisionRequest,
-  { names, defer }: ClusterContext,
+  context: ClusterContext,
   common: CommonNodeSpec,
 ): Promise<ClusterParts> {
+  const { names, defer } = context;
+  const watch = await ConnectionWatch.start(request, context);
   const ports = await assignPorts(names, request);
   const net = new LocalNet(names, request.clock, request.random.fork('links'));
-  const nodes = names.map(
-    (name, index) => new RelayedNode({ ...common, name, index, ports: ports.get(name) ?? new Map() }, net),
-  );
+  const nodes = names.map((name, index) => {
+    const programHome = watch.programHome(name, SHARED_HOME);
+    return new RelayedNode({ ...common, name, index, programHome, ports: ports.get(name) ?? new Map() }, net);
+  });
+  watch.follow(nodes);
   for (const part of [...nodes, net]) defer('stop', () => part[Symbol.asyncDispose]());
   await Promise.all(nodes.map((node) => node.prepare()));
   await openWays(nodes, net, request.peerPorts);
-  const detours = new Detours(nodes, request.peerPorts, net.aliasHosts);
+  const detours = new Detours(nodes, request.peerPorts, net.aliasHosts, watch);
   return {
     nodes,
     net,
     capabilities: relayCapabilities(),
+    warnings: () => watch.warnings(),
     ...(canTellDiallers ? { detours: () => detours.look() } : {}),
   };
 }

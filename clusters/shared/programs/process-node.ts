@@ -53,6 +53,8 @@ export interface ProcessNodeSpec {
   /** The endpoint through which the node reaches a peer's port. */
   readonly way: (to: string, port: string) => Endpoint;
   readonly home?: NodeHome;
+  /** Replaces `home` for the program, which then counts as started only once it has entered. */
+  readonly programHome?: NodeHome | undefined;
   /** Fills the node's disk, if it has its own. */
   readonly fill?: Disk['fill'] | undefined;
   readonly cache?: WriteCache | undefined;
@@ -92,6 +94,10 @@ export class ProcessNode implements Node, AsyncDisposable {
   /** Serializes starts, restarts and signals, so that none sees another half done. Each has a timeout. */
   readonly #turns = new Turns();
   #closed = false;
+  /** Whether the program is allowed to exit. */
+  #mayEnd = false;
+  /** Pending while `startOver` replaces the program. */
+  #replacement: Promise<unknown> | undefined;
   #traces = 0;
   #minder: NodeJS.Timeout | undefined;
 
@@ -131,11 +137,6 @@ export class ProcessNode implements Node, AsyncDisposable {
   /** The ports that its program listens on, by name. */
   get ports(): ReadonlyMap<string, number> {
     return this.#spec.ports;
-  }
-
-  /** The PID of the program, or undefined if none was started. */
-  get programId(): number | undefined {
-    return this.#program?.pid;
   }
 
   /** The PIDs of all processes of the program. Finding them takes a few milliseconds. */
@@ -210,13 +211,26 @@ export class ProcessNode implements Node, AsyncDisposable {
     });
   }
 
+  /** Kills the running program and starts it again. The node never appears to be stopped meanwhile. */
+  async startOver(): Promise<void> {
+    const replacement = this.#turns.take(async () => {
+      if (this.#closed || this.#lastStart === undefined || !(await this.#running())) return;
+      await this.#program?.signal('SIGKILL');
+      await this.#launch(this.#lastStart, this.#mayEnd);
+    });
+    this.#replacement = replacement.catch(() => undefined);
+    await replacement;
+  }
+
   async lastEnd(): Promise<ProgramEnd | undefined> {
+    await this.#replacement;
     // If the program has just died, wait until its exit status is known.
     if (this.#program?.state() === 'stopped') await this.#program.isOver();
     return this.#program?.end;
   }
 
   expectEnd(expected: boolean): void {
+    this.#mayEnd = expected;
     this.#program?.expectEnd(expected);
   }
 
@@ -265,6 +279,11 @@ export class ProcessNode implements Node, AsyncDisposable {
   }
 
   async state(): Promise<ProgramState> {
+    await this.#replacement;
+    return this.#state();
+  }
+
+  async #state(): Promise<ProgramState> {
     for (let look = 1; ; look++) {
       const state = this.#program?.state() ?? 'stopped';
       // A traced process stops briefly at every system call, so it is paused only if it stays stopped.
@@ -321,7 +340,7 @@ export class ProcessNode implements Node, AsyncDisposable {
 
   /** Must be called within a turn, or it could undo a concurrent signal. */
   async #replaceClocks(clock: NodeClock): Promise<void> {
-    const paused = (await this.state()) === 'paused';
+    const paused = (await this.#state()) === 'paused';
     try {
       await this.#directClocks()?.replace(() => clock.offsetMs, paused);
     } catch (error) {
@@ -357,10 +376,12 @@ export class ProcessNode implements Node, AsyncDisposable {
   async #launch(spec: ProgramSpec, mayEnd = false): Promise<void> {
     await this.#diskAnswers();
     this.#refuseIfClosed();
-    const { runId, runDir, clock, onUnexpectedExit } = this.#spec;
+    const { runId, runDir, clock, onUnexpectedExit, programHome } = this.#spec;
+    const home = programHome ?? this.#home;
+    this.#mayEnd = mayEnd;
     this.#forgetClock(this.#program?.members ?? []);
     const program = await Program.launch({
-      home: this.#home,
+      home,
       argv: spec.argv,
       cwd: spec.cwd ?? this.dataDir,
       env: { ...this.#environment, ...spec.env, ...this.#marks, ...this.#wallClock?.environment },
@@ -381,11 +402,10 @@ export class ProcessNode implements Node, AsyncDisposable {
       startTicks: program.startTicks,
       argv: [...spec.argv],
     });
-    if (this.#imposedClock?.isWrong === true) {
-      await this.#home.entered(program.pid);
-      // A failure must not prevent the start. It shows in the clock reading, and the next `setClock` reports it.
-      await this.#replaceClocks(this.#imposedClock).catch(() => undefined);
-    }
+    if (home !== this.#home || this.#imposedClock?.isWrong === true) await home.entered(program.pid);
+    if (this.#imposedClock?.isWrong !== true) return;
+    // A failure must not prevent the start. It shows in the clock reading, and the next `setClock` reports it.
+    await this.#replaceClocks(this.#imposedClock).catch(() => undefined);
     if (program.ended && !mayEnd)
       throw new FaultlineError(
         'program-start',

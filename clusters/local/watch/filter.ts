@@ -1,0 +1,107 @@
+/** A seccomp filter that suspends a few system calls until a supervisor has seen them. See seccomp_unotify(2). */
+import { call, struct } from './kernel.js';
+
+/** A system call that waits for the supervisor. */
+export interface SuspendedCall {
+  readonly id: bigint;
+  readonly thread: number;
+  readonly name: string | undefined;
+  readonly args: readonly bigint[];
+}
+
+const X64 = { audit: 0xc000003e, seccomp: 317, calls: { connect: 42, sendto: 44, bind: 49, listen: 50, execve: 59 } };
+const ARM64 = {
+  audit: 0xc00000b7,
+  seccomp: 277,
+  calls: { connect: 203, sendto: 206, bind: 200, listen: 201, execve: 221 },
+};
+const { audit, seccomp, calls } = process.arch === 'arm64' ? ARM64 : X64;
+const NAMES = new Map(Object.entries(calls).map(([name, number]) => [number, name]));
+
+const LOAD = 0x20;
+const JUMP_IF_EQUAL = 0x15;
+const RETURN = 0x06;
+const NUMBER_OFFSET = 0;
+const ARCHITECTURE_OFFSET = 4;
+const SIXTH_ARGUMENT_OFFSET = 56;
+const ALLOW = instruction(RETURN, 0x7fff0000);
+const NOTIFY = instruction(RETURN, 0x7fc00000);
+/** The lengths of no address, and of `sockaddr_in`, `sockaddr_in6` and `sockaddr_storage`. */
+const INTERNET_LENGTHS = [0, 16, 28, 128];
+
+const SET_NO_NEW_PRIVS = 38;
+const GET_NO_NEW_PRIVS = 39;
+const SET_MODE_FILTER = 1;
+/** TSYNC, SPEC_ALLOW, NEW_LISTENER and TSYNC_ESRCH of seccomp(2), which together need Linux 5.7. */
+const FLAGS = 1 | 4 | 8 | 16;
+/** With this flag of Linux 5.19, a signal does not interrupt a call that the supervisor has received. */
+const WAIT_KILLABLE = 32;
+const RECEIVE = 0xc0502100;
+const SEND = 0xc0182101;
+const SET_FLAGS = 0x40082104;
+const SYNC_WAKE_UP = 1;
+const CONTINUE = 1n << 32n;
+const NOTIFICATION_BYTES = 80;
+
+/**
+ * Filters this thread and all that it starts, and returns the descriptor at which their calls arrive. Without
+ * CAP_SYS_ADMIN, a filter takes away the use of programs such as sudo, so it then also suspends `execve`.
+ */
+export function installFilter(): number | undefined {
+  const listener = load([]);
+  if (listener !== undefined || call('prctl', GET_NO_NEW_PRIVS, 0, 0, 0) === 1) return listener;
+  call('prctl', SET_NO_NEW_PRIVS, 1, 0, 0);
+  return load(process.geteuid?.() === 0 ? [] : [calls.execve]);
+}
+
+/** Lets the supervisor run on the processor of the caller, which Linux 6.6 offers. */
+export function answerQuickly(listener: number): void {
+  call('ioctl', listener, SET_FLAGS, SYNC_WAKE_UP);
+}
+
+/** Returns undefined if a signal has interrupted the call meanwhile. */
+export function takeCall(listener: number): SuspendedCall | undefined {
+  const bytes = Buffer.alloc(NOTIFICATION_BYTES);
+  if (call('ioctl', listener, RECEIVE, bytes) !== 0) return undefined;
+  return {
+    id: bytes.readBigUInt64LE(0),
+    thread: bytes.readUInt32LE(8),
+    name: NAMES.get(bytes.readInt32LE(16)),
+    args: Array.from({ length: 6 }, (_, index) => bytes.readBigUInt64LE(32 + 8 * index)),
+  };
+}
+
+export function resumeCall(listener: number, { id }: SuspendedCall): void {
+  call('ioctl', listener, SEND, struct(id, 0, CONTINUE));
+}
+
+function load(further: readonly number[]): number | undefined {
+  const code = [
+    instruction(LOAD, ARCHITECTURE_OFFSET),
+    instruction(JUMP_IF_EQUAL, audit, 1, 0),
+    ALLOW,
+    instruction(LOAD, NUMBER_OFFSET),
+    ...[calls.connect, calls.bind, calls.listen, ...further].flatMap((number) => returnIf(number, NOTIFY)),
+    instruction(JUMP_IF_EQUAL, calls.sendto, 1, 0),
+    ALLOW,
+    // A filter cannot read an address, but its length spares TCP and UDP a look at each message.
+    instruction(LOAD, SIXTH_ARGUMENT_OFFSET),
+    ...INTERNET_LENGTHS.flatMap((length) => returnIf(length, ALLOW)),
+    NOTIFY,
+  ];
+  const program = struct(code.length, Buffer.concat(code));
+  return [FLAGS | WAIT_KILLABLE, FLAGS]
+    .values()
+    .map((flags) => call('syscall', seccomp, SET_MODE_FILTER, flags, program))
+    .find((result) => result >= 0);
+}
+
+function returnIf(value: number, result: Buffer): readonly Buffer[] {
+  return [instruction(JUMP_IF_EQUAL, value, 0, 1), result];
+}
+
+function instruction(operation: number, value: number, skipIfTrue = 0, skipIfFalse = 0): Buffer {
+  const bytes = Buffer.from([operation, 0, skipIfTrue, skipIfFalse, 0, 0, 0, 0]);
+  bytes.writeUInt32LE(value, 4);
+  return bytes;
+}

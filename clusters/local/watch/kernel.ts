@@ -1,0 +1,68 @@
+/** The system calls that Node.js has no function for, on a 64-bit Linux. Only the watch's own programs load this. */
+import { DynamicLibrary, getRawPointer } from 'node:ffi';
+
+type Word = number | bigint | Buffer;
+
+export const AF_UNIX = 1;
+const SOCKET_TYPES = { datagram: 2, seqpacket: 5 } as const;
+const CLOEXEC = 0x80000;
+const MSG_DONTWAIT = 0x40;
+const MSG_CMSG_CLOEXEC = 0x40000000;
+/** The level SOL_SOCKET and the type SCM_RIGHTS of a control message. See cmsg(3). */
+const RIGHTS = (1n << 32n) | 1n;
+const RIGHTS_BYTES = 20;
+const MAX_MESSAGE_BYTES = 1024;
+
+const library = new DynamicLibrary(null);
+const SIGNATURE = { arguments: Array.from({ length: 5 }, () => 'uint64' as const), return: 'int32' as const };
+const functions = new Map<string, (...words: bigint[]) => number>();
+/** The buffers that a structure points to, which must live as long as it does. */
+const pinned = new WeakMap<Buffer, readonly Word[]>();
+
+/** Calls a function of the C library. A buffer stands for its address. */
+export function call(name: string, ...args: readonly Word[]): number {
+  const native = functions.getOrInsertComputed(name, () => library.getFunction(name, SIGNATURE));
+  return native(...SIGNATURE.arguments.map((_, index) => wordOf(args[index] ?? 0)));
+}
+
+/** A structure whose fields have eight bytes each. */
+export function struct(...fields: readonly Word[]): Buffer {
+  const bytes = Buffer.from(BigUint64Array.from(fields, wordOf).buffer);
+  pinned.set(bytes, fields);
+  return bytes;
+}
+
+export function cString(text: string): Buffer {
+  return Buffer.from(`${text}\0`);
+}
+
+/** Opens a Unix socket that is bound or connected to an abstract name. Returns undefined if that fails. */
+export function openSocket(type: keyof typeof SOCKET_TYPES, how: 'bind' | 'connect', name: string): number | undefined {
+  const socket = call('socket', AF_UNIX, SOCKET_TYPES[type] | CLOEXEC, 0);
+  const address = Buffer.concat([Buffer.from([AF_UNIX, 0, 0]), Buffer.from(name)]);
+  if (call(how, socket, address, address.length) === 0) return socket;
+  call('close', socket);
+  return undefined;
+}
+
+/** Sends a text, and with it a copy of a descriptor. Returns whether that has worked. */
+export function send(socket: number, text: string, descriptor?: number): boolean {
+  const body = Buffer.from(text);
+  const control = descriptor === undefined ? struct() : struct(RIGHTS_BYTES, RIGHTS, descriptor);
+  return call('sendmsg', socket, struct(0, 0, struct(body, body.length), 1, control, control.length, 0), 0) >= 0;
+}
+
+/** Takes the next message, if one is waiting. */
+export function receive(socket: number): { readonly text: string; readonly descriptor?: number } | undefined {
+  const body = Buffer.alloc(MAX_MESSAGE_BYTES);
+  const control = struct(0, 0, 0);
+  const header = struct(0, 0, struct(body, body.length), 1, control, RIGHTS_BYTES, 0);
+  const length = call('recvmsg', socket, header, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
+  if (length < 0) return undefined;
+  const text = body.toString('utf8', 0, length);
+  return control.readBigUInt64LE(8) === RIGHTS ? { text, descriptor: control.readInt32LE(16) } : { text };
+}
+
+function wordOf(value: Word): bigint {
+  return Buffer.isBuffer(value) ? getRawPointer(value) : BigInt(value);
+}

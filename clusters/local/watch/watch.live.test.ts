@@ -1,0 +1,117 @@
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { Cluster, Detour, Node, ProgramSpec } from '../../../src/index.js';
+import { Folder, logOf, nodeAt, provisionTest } from '../testing/cluster.js';
+import { eventually } from '../testing/sockets.js';
+
+/** Listens at one place, and then connects once to each of the others. Only `stay` keeps such a connection open. */
+const PROGRAM = `
+  const { once } = require('node:events');
+  const { connect, createServer } = require('node:net');
+  const [own, others, stay] = JSON.parse(process.argv[1]);
+  const server = createServer((socket) => socket.on('error', () => {})).listen(own, async () => {
+    for (const place of others) {
+      const socket = connect(place);
+      await once(socket, 'connect');
+      if (!stay) await once(socket.destroy(), 'close');
+    }
+    console.log('done', server.address().port);
+  });
+`;
+
+type Place = { readonly path: string } | { readonly host: string; readonly port: number };
+
+describe.skipIf(process.platform !== 'linux')('the watch of connections (needs Linux)', () => {
+  let folder: Folder;
+  let cluster: Cluster;
+  let n1: Node;
+  let n2: Node;
+  beforeEach(async () => {
+    folder = await Folder.make();
+    cluster = await provisionTest(folder.path, 2, { needs: ['links'] });
+    n1 = nodeAt(cluster, 0);
+    n2 = nodeAt(cluster, 1);
+  });
+  afterEach(async () => {
+    await cluster[Symbol.asyncDispose]();
+    await folder[Symbol.asyncDispose]();
+  });
+
+  const look = async (): Promise<readonly Detour[] | undefined> => cluster.detours?.();
+
+  async function outputOf(node: Node, program: Omit<ProgramSpec, 'logFile'>): Promise<string> {
+    await node.start({ ...program, logFile: 'node.log' }, { mayEnd: true });
+    await eventually('the program', async () => (await logOf(node)).includes('done'));
+    return logOf(node);
+  }
+
+  const visit = (node: Node, own: Place, others: readonly Place[] = [], stay = false): Promise<string> =>
+    outputOf(node, { argv: [process.execPath, '-e', PROGRAM, JSON.stringify([own, others, stay])] });
+
+  it("sees a single brief connection to another node's port", async () => {
+    await look();
+    await visit(n1, n1.listen('client'));
+    await visit(n2, n2.listen('client'), [n1.listen('client')]);
+    expect(await look()).toMatchObject([{ from: 'n2', to: 'n1', address: `127.0.0.1:${n1.listen('client').port}` }]);
+    expect(cluster.warnings?.()).toEqual([]);
+  });
+
+  it('sees one to a port that the kernel has chosen', async () => {
+    await look();
+    const port = Number(/done (\d+)/.exec(await visit(n1, { host: '0.0.0.0', port: 0 }))?.[1]);
+    await visit(n2, n2.listen('client'), [{ host: '127.0.0.1', port }]);
+    expect(await look()).toMatchObject([{ from: 'n2', to: 'n1', address: `127.0.0.1:${port}` }]);
+  });
+
+  it("sees one to another node's Unix socket, however its path is written", async () => {
+    await look();
+    await visit(n1, { path: 'a b' });
+    const path = join(n1.dataDir, 'a b');
+    await visit(n2, { path: 'a b' }, [{ path: 'a b' }, { path }]);
+    expect(await look()).toMatchObject([{ from: 'n2', to: 'n1', address: `the Unix socket ${path}` }]);
+  });
+
+  it('sees one to an abstract socket', async () => {
+    await look();
+    await visit(n1, { path: `\0${folder.path}` });
+    await visit(n2, n2.listen('client'), [{ path: `\0${folder.path}` }]);
+    expect(await look()).toMatchObject([{ from: 'n2', to: 'n1', address: `the Unix socket @${folder.path}` }]);
+  });
+
+  it('accepts any number of connections to the node itself and over the links', async () => {
+    await look();
+    await visit(n1, n1.listen('peer'));
+    const places = Array.from({ length: 50 }, () => [n2.listen('peer'), n2.peer('n1', 'peer')]).flat();
+    await visit(n2, n2.listen('peer'), places);
+    expect([await look(), await look()]).toEqual([[], []]);
+  });
+
+  it.each([
+    ['counts a connection from before the load that is still open', true, 1],
+    ['ignores a connection that has ended before the load', false, 0],
+  ])('%s', async (_, stay, count) => {
+    const place = { path: join(folder.path, 'socket') };
+    await visit(n1, place);
+    await visit(n2, n2.listen('client'), [place], stay);
+    expect(await look()).toHaveLength(count);
+  });
+
+  it('leaves a program its variables, signals and descriptors', async () => {
+    const script = 'grep -E "^Sig(Ign|Blk)" /proc/self/status; ls /proc/self/fd; env | sort; echo done';
+    const env = { NODE_OPTIONS: '--no-such-option', GREETING: 'a = b' };
+    await using unwatched = await provisionTest(join(folder.path, 'unwatched'), 1);
+    const [watched, plain] = await Promise.all(
+      [n1, nodeAt(unwatched, 0)].map(async (node) => {
+        const output = await outputOf(node, { argv: ['sh', '-c', script], env, cwd: '/' });
+        return output.replaceAll(/^(FAULTLINE_\w+)=.*/gm, '$1');
+      }),
+    );
+    expect(watched).toContain('GREETING=a = b');
+    expect(watched).toBe(plain);
+  });
+
+  it('reports a missing program as without the watch', async () => {
+    const start = n1.start({ argv: ['no-such-program'], logFile: 'node.log' });
+    await expect(start).rejects.toMatchObject({ code: 'program-start' });
+  });
+});
