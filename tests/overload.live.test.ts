@@ -57,7 +57,7 @@ it('does not call a server stuck while another program overloads the machine', a
   other.kill();
   const checked = await faultline(['check', 'results/latest']);
   for (const { code, text } of [ran, checked]) {
-    expect(text).toContain('UNKNOWN The run got too little processor time to show whether the system recovers.');
+    expect(text).toContain('UNKNOWN The machine was too busy to show whether the system recovers.');
     expect(text).toContain('Other programs were busy');
     expect(code).toBe(EXIT.unknown);
   }

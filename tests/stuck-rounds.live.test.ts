@@ -20,7 +20,7 @@ describe('a system that a round leaves stuck', { timeout: 300_000 }, () => {
     const { exitCode, text } = await test(`--bug deadlock-at-step-down ${options}`);
     expect(text).toContain(ENDED_EARLY);
     // On an overloaded machine, a final phase without progress proves nothing.
-    expect(text).toMatch(/INVALID Stuck: .* after all faults had ended|UNKNOWN The run got too little/);
+    expect(text).toMatch(/INVALID Stuck: .* after all faults had ended|UNKNOWN The machine was too busy/);
     expect(exitCode).not.toBe(EXIT.valid);
   });
 

@@ -8,7 +8,7 @@ import type { RunShape } from '../../../runner/run/plan/run-shape.js';
 import { MIN_ROUNDS, ROUND_MS } from '../../../runner/run/plan/schedule.js';
 import { EXTENSION } from '../../../runner/run/record/catch-up.js';
 import { SLOWEST_RECOVERIES } from '../../../runner/run/record/patience.js';
-import { LEAST_SPARE, MOST_WAITING } from '../../../runner/run/record/overload-watch.js';
+import { LEAST_SPARE, MOST_STALLED, MOST_WAITING } from '../../../runner/run/record/overload-watch.js';
 import { formatDuration, showCount } from '../../../runner/shared/text.js';
 import { COMPLETE_LIMIT_MS, ELECTIONS_TO_RECOVER, LONG_LOAD_MS, QUIET_MS } from '../../../runner/store/timing.js';
 import { code, showShare, table, type Blocks } from './markdown.js';
@@ -112,8 +112,9 @@ function recoveryBlocks(): Blocks {
       `making progress get up to ${EXTENSION.mostBounds} times as long.`,
     '## An overloaded machine',
     'A system that is slow to recover may only lack processor time. The machine counts as overloaded while less than ' +
-      `${showShare(LEAST_SPARE)} of one processor is idle, or while the clients spend over ` +
-      `${showShare(MOST_WAITING)} of their time waiting for one. If that lasts for more than ` +
+      `${showShare(LEAST_SPARE)} of one processor is idle, while the clients spend over ` +
+      `${showShare(MOST_WAITING)} of their time waiting for one, or while all work waits for memory or disks for ` +
+      `over ${showShare(MOST_STALLED)} of the time. If that lasts for more than ` +
       `${showShare(STARVED_SHARE)} of the recovery, a stuck run is UNKNOWN instead of INVALID, unless the machine ` +
       'turns out to be idle once the nodes are gone. If nobody has stated a bound, the same goes for writes and jobs ' +
       'that are still missing after the wait.',

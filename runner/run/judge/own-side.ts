@@ -73,7 +73,7 @@ async function withoutWaitFindings(
   if (starved === undefined) return undefined;
   const unhurried = await checker.check(history, { ...context, livenessBoundMs: Infinity });
   if (unhurried.valid === false) return unhurried;
-  const brief = 'The run got too little processor time to show whether what is missing is lost or only late.';
+  const brief = 'The machine was too busy to show whether what is missing is lost or only late.';
   return { ...withheld(unhurried, { ...starved, brief }), summary };
 }
 

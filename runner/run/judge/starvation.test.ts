@@ -49,7 +49,7 @@ describe('a stuck run', () => {
     const results = await judgeStuck({ final: 0.9 });
     expect(results).toMatchObject({
       verdict: 'unknown',
-      headline: 'The run got too little processor time to show whether the system recovers.',
+      headline: 'The machine was too busy to show whether the system recovers.',
       advice:
         'Use a lower --parallel than 4, or repeat this run alone. To wait longer instead, raise --timeout-factor.',
     });

@@ -33,7 +33,7 @@ export interface Machine extends Pick<RunOutcome, 'interrupted' | 'wasBusyWithou
   readonly plan: Plan;
 }
 
-/** Whatever took the processors from a run. */
+/** Whatever took the machine from a run. */
 export interface Rival {
   /** False if it may also have been the system itself. */
   readonly isProven: boolean;
@@ -136,7 +136,7 @@ function starvedIn(spans: readonly Span[], history: History, rival: Rival, unkno
   if (span === undefined || !spans.every((part) => isStarved(loadIn(history, part)))) return undefined;
   return {
     kind: 'too-little-evidence',
-    brief: `The run got too little processor time to show ${unknown}.`,
+    brief: `The machine was too busy to show ${unknown}.`,
     message: rival.message(overloadText(loadIn(history, span), span.name)),
     advice: rival.advice,
   };

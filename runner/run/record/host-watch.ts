@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import type { Node } from '../../../src/control/cluster.js';
 import { NS_PER_MS, type Clock } from '../../../src/time/clock.js';
 import { callOff } from '../../../src/time/within.js';
-import { isOverloaded, type ProcessorTimes } from './overload-watch.js';
+import { isOverloaded, PRESSURE_FILES, stalledMsIn, type ProcessorTimes } from './overload-watch.js';
 
 /** Most recoveries are over by then, and need no measurement. */
 const DELAY_MS = 5000;
@@ -63,7 +63,7 @@ export class HostWatch implements Disposable {
 /** Undefined if the node is down, or cannot run the command. */
 async function statOf(node: Host): Promise<Stat | undefined> {
   try {
-    return statIn((await node.exec(['cat', STAT])).stdout);
+    return statIn((await node.exec(['cat', STAT, ...PRESSURE_FILES])).stdout);
   } catch {
     return undefined;
   }
@@ -80,5 +80,6 @@ function statIn(text: string): Stat | undefined {
     totalMs: MS_PER_TICK * (spare + user + system + irq + softIrq + stolen),
     spareMs: MS_PER_TICK * spare,
     waitedMs: 0,
+    stalledMs: stalledMsIn(text),
   };
 }

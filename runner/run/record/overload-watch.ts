@@ -11,6 +11,8 @@ export interface ProcessorTimes {
   readonly spareMs: number;
   /** How long this process has waited for a processor while it was ready to run. */
   readonly waitedMs: number;
+  /** How long all work on the machine has stood still for lack of memory or of disk time, if that is known. */
+  readonly stalledMs?: number;
 }
 
 const INTERVAL_MS = 1000;
@@ -20,6 +22,10 @@ const SAMPLE_MS = 4000;
 export const LEAST_SPARE = 0.2;
 /** Under a container's limit, this process waits for such a share of the time although processors are idle. */
 export const MOST_WAITING = 0.25;
+/** A machine that swaps, or whose disk is saturated, stands still for such a share of the time with idle processors. */
+export const MOST_STALLED = 0.5;
+/** See the Linux kernel's "Pressure Stall Information". A container sees these files of its host. */
+export const PRESSURE_FILES = ['/proc/pressure/memory', '/proc/pressure/io'] as const;
 
 /** Measures the machine once a second, and calls `onOverload` with the length of each interval of overload. */
 export class OverloadWatch implements Disposable {
@@ -30,7 +36,7 @@ export class OverloadWatch implements Disposable {
   constructor(
     private readonly clock: Pick<Clock, 'now' | 'after'>,
     private readonly onOverload: (ms: number) => void,
-    private readonly read = processorTimes,
+    private readonly read = machineTimes,
   ) {
     this.#since = clock.now();
     this.#before = read();
@@ -59,7 +65,7 @@ export function canMeasureWithoutNodes(plan: Plan, isInterrupted: boolean): bool
 }
 
 /** Measures the machine for a few seconds, and returns whether it was overloaded on average. */
-export async function staysOverloaded(clock: Pick<Clock, 'now' | 'sleep'>, read = processorTimes): Promise<boolean> {
+export async function staysOverloaded(clock: Pick<Clock, 'now' | 'sleep'>, read = machineTimes): Promise<boolean> {
   const since = clock.now();
   const before = read();
   await clock.sleep(SAMPLE_MS);
@@ -68,6 +74,7 @@ export async function staysOverloaded(clock: Pick<Clock, 'now' | 'sleep'>, read 
 
 export function isOverloaded(before: ProcessorTimes, after: ProcessorTimes, ms: number): boolean {
   if (after.waitedMs - before.waitedMs > MOST_WAITING * ms) return true;
+  if (Number(after.stalledMs) - Number(before.stalledMs) > MOST_STALLED * ms) return true;
   const totalMs = after.totalMs - before.totalMs;
   // Some sandboxes report no times.
   if (totalMs <= 0) return false;
@@ -75,7 +82,17 @@ export function isOverloaded(before: ProcessorTimes, after: ProcessorTimes, ms: 
   return spareProcessors < LEAST_SPARE;
 }
 
-function processorTimes(): ProcessorTimes {
+/** Adds up the time of complete stalls in the text of PRESSURE_FILES. */
+export function stalledMsIn(text: string): number {
+  return text.matchAll(/^full .* total=(\d+)$/gm).reduce((sum, [, us]) => sum + Number(us) / 1000, 0);
+}
+
+function machineTimes(): ProcessorTimes {
+  return { ...processorTimes(), stalledMs: stalledMsIn(PRESSURE_FILES.map(readOrEmpty).join('')) };
+}
+
+/** Leaves out memory and disks. */
+export function processorTimes(): ProcessorTimes {
   const all = cpus().map(({ times }) => times);
   const sum = (kind: keyof (typeof all)[number]): number => all.reduce((total, times) => total + times[kind], 0);
   // Programs with a low priority give way, unless the run has one too.
@@ -90,10 +107,14 @@ function processorTimes(): ProcessorTimes {
 
 /** How long the main thread has waited for a processor. Only Linux tells. */
 export function waitedMs(): number {
+  const [, waitedNs = 0] = readOrEmpty('/proc/self/schedstat').split(' ');
+  return Number(waitedNs) / NS_PER_MS;
+}
+
+function readOrEmpty(path: string): string {
   try {
-    const [, waitedNs = 0] = readFileSync('/proc/self/schedstat', 'utf8').split(' ');
-    return Number(waitedNs) / NS_PER_MS;
+    return readFileSync(path, 'utf8');
   } catch {
-    return 0;
+    return '';
   }
 }

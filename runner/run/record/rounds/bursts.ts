@@ -8,7 +8,7 @@ import { isClientOp, isLongReader, type Op, type ProcessId } from '../../../../s
 import { NS_PER_MS, NS_PER_S, type Clock } from '../../../../src/time/clock.js';
 import { BURST, type BurstNote } from '../../../store/burst-note.js';
 import { crashesAtPoints, type Round } from '../../../store/rounds.js';
-import { OverloadWatch, type ProcessorTimes } from '../overload-watch.js';
+import { OverloadWatch, processorTimes, type ProcessorTimes } from '../overload-watch.js';
 import type { Recorder } from '../recorder.js';
 
 /** How long a burst lasts before the round's faults may begin. */
@@ -118,7 +118,7 @@ class Burst {
   ) {
     this.#startNs = setting.clock.now();
     // A burst may take all processors, but only for the second that it takes to notice that.
-    this.#overload = new OverloadWatch(setting.clock, () => this.end(), setting.readProcessors);
+    this.#overload = new OverloadWatch(setting.clock, () => this.end(), setting.readProcessors ?? processorTimes);
     this.#awaitTick();
   }
 
