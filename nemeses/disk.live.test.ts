@@ -123,6 +123,17 @@ describe('damage to durable data', () => {
     }
   });
 
+  it.each(['bit-flip', 'truncate', 'lost-directory'])('%s spares a file that was uploaded', async (kind) => {
+    const node = test.node('n2');
+    const program = join(node.dataDir, 'a-program');
+    await node.upload(join(node.dataDir, '.hidden'), program);
+    await disk.start({ kind, order: ORDER, luck: [{ file: 0, place: 0, bit: 0 }] });
+    expect(await readFile(program, 'utf8')).toBe('not for programs');
+    await writeFile(join(node.dataDir, 'more'), 'data');
+    await disk.stop();
+    expect([await readFile(program, 'utf8'), await contentOf(node)]).toEqual(['not for programs', DATA]);
+  });
+
   it('stays active, with its node down, until it can be undone', async () => {
     const node = test.node('n2');
     await careful(node);

@@ -5,6 +5,7 @@ import type Docker from 'dockerode';
 import {
   FaultlineError,
   type ClockSetting,
+  type Disk,
   type Endpoint,
   type ExecResult,
   type Node,
@@ -12,6 +13,7 @@ import {
 } from '../../src/index.js';
 import { learnSecretsOfProgram } from '../../src/internal.js';
 import { GATE_AT, throughGate } from '../shared/power/boot-gate.js';
+import { Uploads } from '../shared/disks/uploads.js';
 import { noPort } from '../shared/programs/node-errors.js';
 import { EngineNode, type EngineNodeSpec } from './engine-node.js';
 import { DATA_DIR, VOLUME_DIR, type Holder } from './holder.js';
@@ -50,10 +52,16 @@ export interface DockerNodeSpec extends Omit<EngineNodeSpec, 'agent' | 'cache'> 
 export class DockerNode extends EngineNode implements Node, AsyncDisposable {
   readonly dataDir = DATA_DIR;
   readonly #spec: DockerNodeSpec;
+  readonly #uploads = new Uploads();
 
   constructor(name: string, index: number, spec: DockerNodeSpec) {
     super(name, index, { ...spec, agent: spec.holder.agent, cache: spec.holder.cache });
     this.#spec = spec;
+  }
+
+  override get disk(): Disk {
+    const disk = super.disk;
+    return { ...disk, list: async () => this.#uploads.mark(await disk.list()) };
   }
 
   endpoint(port: string): Endpoint {
@@ -114,6 +122,7 @@ export class DockerNode extends EngineNode implements Node, AsyncDisposable {
       });
     await upload(this.#anyContainer(), localPath, target).catch((error: unknown) => Promise.reject(this.named(error)));
     await this.#spec.holder.cache?.flush();
+    await this.#uploads.note(this, target);
   }
 
   async download(remotePath: string, localPath: string): Promise<void> {

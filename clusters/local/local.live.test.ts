@@ -303,6 +303,9 @@ describe('a node', () => {
     await node.upload(join(folder.path, 'seed.txt'), join(node.dataDir, 'deep', 'seed.txt'));
     await node.download(join(node.dataDir, 'deep'), join(folder.path, 'back'));
     expect(await readFile(join(folder.path, 'back', 'seed.txt'), 'utf8')).toBe('seed');
+    expect(await node.disk.list()).toMatchObject([{ path: 'deep/seed.txt', isUploaded: true }]);
+    await node.disk.patch('deep/seed.txt', 4, Buffer.from('ling'));
+    expect((await node.disk.list())[0]).not.toHaveProperty('isUploaded');
     await node.wipe();
     expect([existsSync(node.dataDir), existsSync(join(node.dataDir, 'deep'))]).toEqual([true, false]);
     expect(await codeOf(node.upload(join(folder.path, 'nothing'), join(node.dataDir, 'x')))).toBe('copy-failed');

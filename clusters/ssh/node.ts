@@ -18,6 +18,7 @@ import {
 } from '../../src/index.js';
 import { learnSecretsOfProgram, type ChildDeath, type ChildWatchRequest } from '../../src/internal.js';
 import { remoteFiles } from '../shared/disks/remote-files.js';
+import { Uploads } from '../shared/disks/uploads.js';
 import { noPort } from '../shared/programs/node-errors.js';
 import { download, upload } from './access/files.js';
 import { SLOW_MS, type KeeperClient } from './host/keeper-requests.js';
@@ -55,6 +56,7 @@ export class SshNode implements Node {
   /** The folder on the controller to which logs are copied at the end. */
   readonly logDir: string;
   readonly disk: Disk;
+  readonly #uploads = new Uploads();
   readonly #spec: SshNodeSpec;
 
   constructor(spec: SshNodeSpec) {
@@ -63,7 +65,7 @@ export class SshNode implements Node {
     this.index = spec.index;
     this.dataDir = posix.join(spec.installed.folder, 'nodes', spec.name, 'data');
     this.logDir = join(spec.runDir, 'nodes', spec.name, 'log');
-    this.disk = keeperDisk(spec.name, spec.keeper);
+    this.disk = keeperDisk(spec.name, spec.keeper, this.#uploads);
   }
 
   endpoint(port: string): Endpoint {
@@ -100,6 +102,7 @@ export class SshNode implements Node {
 
   async upload(localPath: string, remotePath: string): Promise<void> {
     await upload(this.#spec.installed.host, localPath, posix.resolve(this.dataDir, remotePath));
+    await this.#uploads.note(this, remotePath);
   }
 
   async download(remotePath: string, localPath: string): Promise<void> {
@@ -181,7 +184,7 @@ export class SshNode implements Node {
 }
 
 /** A node's data folder, reached through its keeper. */
-function keeperDisk(node: string, keeper: KeeperClient): Disk {
+function keeperDisk(node: string, keeper: KeeperClient, uploads: Uploads): Disk {
   const files = remoteFiles(keeper);
   const strainSync = async (delayMs: number | null): Promise<DiskFault> => {
     const strain = await keeper.strainSync({ delayMs });
@@ -189,6 +192,7 @@ function keeperDisk(node: string, keeper: KeeperClient): Disk {
   };
   return {
     ...files,
+    list: async () => uploads.mark(await files.list()),
     read: async (path, at, length) => promisify(gunzip)(await files.read(path, at, length)),
     fill: async () => {
       const hint = 'Use --cluster docker.';

@@ -3,7 +3,7 @@
 import { fileURLToPath } from 'node:url';
 
 const SERVER = fileURLToPath(new URL('kv-server.mjs', import.meta.url));
-// The node's copy of the server. Disk faults skip names that start with a dot.
+// The node's copy of the server.
 const program = (node) => `${node.dataDir}/.server.mjs`;
 
 export const name = 'kv';

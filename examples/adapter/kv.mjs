@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { defineSystem, failed, neverConnected } from 'faultline';
 
 const SERVER = fileURLToPath(new URL('kv-server.mjs', import.meta.url));
-// The node's copy of the server. Disk faults skip names that start with a dot.
+// The node's copy of the server.
 const program = (node) => `${node.dataDir}/.server.mjs`;
 
 async function ask({ host, port }, method, key, body, signal) {

@@ -105,7 +105,9 @@ export function pick<T>(from: readonly T[], luck: number): T | undefined {
 export async function loseDirectory(disk: Disk): Promise<Damage | undefined> {
   const files = await disk.list();
   const entries = topEntries(dataFiles(files).map(({ path }) => path));
-  if (entries.length === 0) return undefined;
+  const uploads = topEntries(files.filter(({ isUploaded }) => isUploaded).map(({ path }) => path));
+  // If the data lies inside an uploaded folder, the program would be lost with it.
+  if (entries.length === 0 || entries.some((entry) => uploads.includes(entry))) return undefined;
   const aside = freshName(topEntries(files.map(({ path }) => path)));
   let back = false;
   return {
@@ -115,7 +117,7 @@ export async function loseDirectory(disk: Disk): Promise<Damage | undefined> {
       for (const entry of entries) await disk.rename(entry, `${aside}/${entry}`);
     },
     undo: async () => {
-      if (!back) await putBack(disk, aside, entries);
+      if (!back) await putBack(disk, aside, entries, uploads);
       back = true;
       return 'its files were restored';
     },
@@ -123,7 +125,12 @@ export async function loseDirectory(disk: Disk): Promise<Damage | undefined> {
 }
 
 /** Restores the files and discards any that the program has created since, because the two states cannot be mixed. */
-async function putBack(disk: Disk, aside: string, entries: readonly string[]): Promise<void> {
+async function putBack(
+  disk: Disk,
+  aside: string,
+  entries: readonly string[],
+  uploads: readonly string[],
+): Promise<void> {
   const files = await disk.list();
   const made = dataFiles(files).length > 0;
   const gone = (entry: string): boolean =>
@@ -136,7 +143,7 @@ async function putBack(disk: Disk, aside: string, entries: readonly string[]): P
   await disk.replace(
     aside,
     '.',
-    topEntries(files.map(({ path }) => path)).filter((entry) => entry.startsWith('.')),
+    topEntries(files.map(({ path }) => path)).filter((entry) => entry.startsWith('.') || uploads.includes(entry)),
   );
   // Free the space that the remaining copy uses.
   for (const { path } of files) if (path.startsWith(`${aside}/`)) await disk.truncate(path, 0);
@@ -150,9 +157,11 @@ function freshName(taken: readonly string[]): string {
   for (let i = 1; ; i++) if (!taken.includes(`.lost-${i}`)) return `.lost-${i}`;
 }
 
-/** Returns the files that a program reads at startup, which excludes hidden files and folders. */
+/** Returns the files that a program reads at startup, which excludes uploads and hidden files and folders. */
 function dataFiles(files: readonly DiskFile[]): readonly DiskFile[] {
-  return files.filter(({ path }) => !path.split('/').some((part) => part.startsWith('.')));
+  return files.filter(
+    ({ path, isUploaded }) => isUploaded !== true && !path.split('/').some((part) => part.startsWith('.')),
+  );
 }
 
 export function nonEmpty(files: readonly DiskFile[]): readonly DiskFile[] {

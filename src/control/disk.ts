@@ -10,6 +10,8 @@ export interface DiskFile {
   readonly bytes: number;
   /** When it was last written, by the clock of its file system. Absent in a simulation. */
   readonly modifiedMs?: number | undefined;
+  /** Set if it is still as `Node.upload` has left it. Such a file is not the node's data, so no fault damages it. */
+  readonly isUploaded?: boolean;
 }
 
 /** The room on the file system that holds a node's data. */

@@ -6,12 +6,14 @@ import { emptyFolder, listFiles, readPart, writePart } from './files.js';
 import { leastSpaceOf } from './space.js';
 import { delaying, effectIn, FAILING, type Tampering } from './sync-trace.js';
 import { attachTracer, type TracerSpec } from './tracer.js';
+import { Uploads } from './uploads.js';
 
 /** Returns the tracer's settings, or undefined if the node's program is not running. */
 export type TracedProgram = () => TracerSpec | undefined;
 
 /** A node's data folder on this machine. To delay or fail fsync, strace attaches to the program's processes. */
 export class FolderDisk implements Disk {
+  readonly uploads = new Uploads();
   readonly #node: string;
   readonly #folder: string;
   readonly #program: TracedProgram;
@@ -25,7 +27,7 @@ export class FolderDisk implements Disk {
   }
 
   async list(): Promise<readonly DiskFile[]> {
-    return this.#tried('list', () => listFiles(this.#folder));
+    return this.uploads.mark(await this.#tried('list', () => listFiles(this.#folder)));
   }
 
   async read(path: string, at?: number, length?: number): Promise<Buffer> {

@@ -80,6 +80,7 @@ export class ProcessNode implements Node, AsyncDisposable {
   readonly logDir: string;
   readonly disk: Disk;
   readonly #spec: ProcessNodeSpec;
+  readonly #folder: FolderDisk;
   readonly #home: NodeHome;
   readonly #environment: Record<string, string> = {};
   /** The variables that identify every process of this node. */
@@ -108,7 +109,8 @@ export class ProcessNode implements Node, AsyncDisposable {
     this.index = spec.index;
     this.dataDir = join(spec.runDir, 'nodes', spec.name, 'data');
     this.logDir = join(spec.runDir, 'nodes', spec.name, 'log');
-    this.disk = withCache(new FolderDisk(spec.name, this.dataDir, () => this.#tracing(), spec.fill), spec.cache);
+    this.#folder = new FolderDisk(spec.name, this.dataDir, () => this.#tracing(), spec.fill);
+    this.disk = withCache(this.#folder, spec.cache);
     for (const name of INHERITED) if (process.env[name] !== undefined) this.#environment[name] = process.env[name];
     this.#marks = marksOf(spec.runId, spec.name);
     const clockFile = resolve(spec.runDir, 'nodes', spec.name, 'clock', 'rc');
@@ -186,6 +188,7 @@ export class ProcessNode implements Node, AsyncDisposable {
   async upload(localPath: string, remotePath: string): Promise<void> {
     await this.#copy(localPath, this.#home.reach(remotePath));
     await this.disk.cache?.flush();
+    await this.#folder.uploads.note(this, resolve(remotePath));
   }
 
   async download(remotePath: string, localPath: string): Promise<void> {
