@@ -40,7 +40,7 @@ describe.skipIf(process.platform !== 'linux')('the watch of connections (needs L
   const look = async (): Promise<readonly Detour[] | undefined> => cluster.detours?.();
 
   async function outputOf(node: Node, program: Omit<ProgramSpec, 'logFile'>): Promise<string> {
-    await node.start({ ...program, logFile: 'node.log' }, { mayEnd: true });
+    await node.start({ ...program, logFile: 'node.log' });
     await eventually('the program', async () => (await logOf(node)).includes('done'));
     return logOf(node);
   }
