@@ -55,6 +55,12 @@ describe.skipIf(obstacle !== undefined)('a service with a memory limit', { timeo
 });
 
 describe.skipIf(obstacle !== undefined)('a service whose entrypoint restarts its server', { timeout: 180_000 }, () => {
+  it('is INVALID if that exceeds the memory limit', { tags: 'long' }, async () => {
+    const { exitCode, stderr } = await testService(['sh', '-c', 'while true; do node -e "$$0" 2000000; done', SERVER]);
+    expect(stderr).toContain('store ran out of its memory limit');
+    expect(exitCode).toBe(EXIT.invalid);
+  });
+
   it('is INVALID if that dies in silence', async () => {
     const dying = `${SERVER} setInterval(() => kept.length > 50 && process.exit(3), 50);`;
     const { exitCode, stderr } = await testService(['sh', '-c', 'while true; do node -e "$$0" 0; done', dying]);

@@ -82,7 +82,8 @@ export abstract class EngineNode {
     this.#spec = spec;
     this.logDir = join(spec.runDir, 'nodes', name, 'log');
     this.programClocks = new ProgramClocks({ ...spec, node: name, image: spec.helperImage });
-    this.watcher = new ContainerWatcher({ ...spec, node: name, image: spec.helperImage });
+    const answersForMemory = (): boolean => !this.#starved && this.answersForMemory();
+    this.watcher = new ContainerWatcher({ ...spec, node: name, image: spec.helperImage, answersForMemory });
     this.clockFace = new SteppedClock(spec.clock, CLOCK_STEP_MS, async (offsetMs) => {
       const text = faketimeText({ offsetMs });
       await Promise.all([spec.agent?.setClock({ text }), this.programClocks.set(offsetMs)]);

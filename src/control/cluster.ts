@@ -62,6 +62,8 @@ export interface UnexpectedExit {
 export interface ChildDeath extends ProgramEnd {
   /** Such as `node worker.js`. */
   readonly name: string;
+  /** See `UnexpectedExit`. */
+  readonly exceededMemory?: true;
 }
 
 /** The argument of `Node.watchChildren`. */

@@ -24,6 +24,8 @@ export interface WatcherSpec {
   readonly image: string;
   readonly clock: Clock;
   readonly log: (message: string) => void;
+  /** See `Incarnation`. */
+  readonly answersForMemory: () => boolean;
 }
 
 /**
@@ -86,10 +88,10 @@ export class ContainerWatcher {
   }
 
   async #start(program: ProgramContainer): Promise<void> {
-    const { docker, runId, node, image, log } = this.#spec;
+    const { docker, runId, node, image, log, answersForMemory } = this.#spec;
     const watch = this.#watch;
     if (watch === undefined || !program.alive) return;
-    const incarnation = program.incarnation();
+    const incarnation = { ...program.incarnation(), answersForMemory };
     await this.#removeHelper();
     this.#helper = await withDeadline(
       `${node}: creating the watcher`,

@@ -32,6 +32,8 @@ export interface Incarnation {
   mayEnd(): boolean;
   /** Whether the program itself has exited unexpectedly, which is reported anyway. */
   hasCrashed(): Promise<boolean>;
+  /** Whether the program is to blame if the kernel has just killed one of its processes for lack of memory. */
+  readonly answersForMemory?: () => boolean;
 }
 
 interface Descendant {
@@ -45,6 +47,7 @@ interface Descendant {
 
 interface End extends Descendant, Pick<ChildDeath, 'code' | 'signal'> {
   readonly watchedMs: number;
+  readonly isOutOfMemory: boolean;
 }
 
 /** Watches all incarnations of a node's program. The first shows which processes make up the ready node. */
@@ -109,12 +112,14 @@ export class ChildWatch {
     return this.#servers.has(command) || (this.#others.has(command) && watchedMs >= this.#request.setupMs);
   }
 
-  async #report({ code, signal, command }: End, incarnation: Incarnation): Promise<void> {
+  async #report({ code, signal, command, isOutOfMemory }: End, incarnation: Incarnation): Promise<void> {
+    const exceededMemory = isOutOfMemory && incarnation.answersForMemory?.() === true;
     await this.#clock.sleep(LOG_MS);
     const tail = lastOutput(readLogEnd(incarnation.logPath, this.#logStart));
     this.#logStart = sizeOf(incarnation.logPath);
     await this.#clock.sleep(WRAPPER_MS);
-    if (!(await incarnation.hasCrashed())) this.#request.onDeath({ code, signal, tail, name: nameOf(command) });
+    if (await incarnation.hasCrashed()) return;
+    this.#request.onDeath({ code, signal, tail, name: nameOf(command), ...(exceededMemory && { exceededMemory }) });
   }
 }
 
@@ -130,7 +135,9 @@ function descendantIn([pid, parent, kind, ports = '', command = '']: readonly st
 
 function endIn(fields: readonly string[]): End {
   const [status, watchedMs] = fields.slice(-2);
-  return { ...descendantIn(fields), ...statusIn(Number(status)), watchedMs: Number(watchedMs) };
+  const isOutOfMemory = status === 'memory';
+  const end = statusIn(isOutOfMemory ? constants.signals.SIGKILL : Number(status));
+  return { ...descendantIn(fields), ...end, watchedMs: Number(watchedMs), isOutOfMemory };
 }
 
 /** Decodes a status of wait(2). */

@@ -3,7 +3,8 @@
 The argument is the PID of that process. The program exits with it, or when standard input closes. It prints a line
 `running PROCESS` for each descendant that it finds at first, then `watching`, and from then on
 `ended PROCESS STATUS MILLISECONDS`. PROCESS is the PID, the parent's PID, `fork` or `program`, the ports that it
-listens on, and its command line in hexadecimal. STATUS is that of wait(2), or `unknown`.
+listens on, and its command line in hexadecimal. STATUS is that of wait(2), `unknown`, or `memory` if
+the kernel has killed the process for lack of that.
 
 It needs Linux 5.3, and only the modules of Debian's python3-minimal.
 """
@@ -26,6 +27,7 @@ STATE, PARENT, SESSION, FLAGS, START, EXIT_CODE = 0, 1, 3, 6, 19, 49
 PF_FORKNOEXEC = 0x40
 LISTEN = b"0A"
 SYS_PIDFD_OPEN = 434
+SIGKILL = 9
 
 # Since Linux 6.15, a pidfd keeps the status of a process that its parent has reaped. See linux/pidfd.h.
 PIDFD_GET_INFO = 0xC040FF0B
@@ -74,6 +76,13 @@ def listening_ports(pid: int) -> dict[str, int]:
         except OSError:
             continue
     return ports
+
+
+def memory_kills(pid: int) -> bytes:
+    """How often the kernel has killed for lack of memory in the container of a process, with cgroup v2 or v1."""
+    folder = f"/proc/{pid}/root/sys/fs/cgroup"
+    counters = read(f"{folder}/memory.events") or read(f"{folder}/memory/memory.oom_control")
+    return counters.partition(b"oom_kill ")[2].partition(b"\n")[0]
 
 
 class Process:
@@ -135,6 +144,7 @@ class Watcher:
         self.processes = {root: self.root}
         self.listed = {root}
         self.sockets: set[str] = set()
+        self.memory_kills = memory_kills(root)
         self.poll = select.poll()
         self.poll.register(sys.stdin, select.POLLIN)
         self.poll.register(self.root.pidfd, select.POLLIN)
@@ -195,12 +205,18 @@ class Watcher:
         return True
 
     def report_end(self, process: Process) -> None:
-        status = process.status()
         milliseconds = round(1000 * (time.monotonic() - process.found_at))
-        print("ended", process, "unknown" if status is None else status, milliseconds, flush=True)
+        print("ended", process, self.status_of(process), milliseconds, flush=True)
         self.poll.unregister(process.pidfd)
         os.close(process.pidfd)
         del self.processes[process.pid]
+
+    def status_of(self, process: Process) -> str:
+        status = process.status()
+        if status in (None, SIGKILL) and (kills := memory_kills(self.root.pid)) != self.memory_kills:
+            self.memory_kills = kills
+            return "memory"
+        return "unknown" if status is None else str(status)
 
 
 if __name__ == "__main__":
