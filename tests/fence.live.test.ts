@@ -186,6 +186,42 @@ describe.skipIf(obstacle !== undefined)(`a client${skipped}`, { tags: 'essential
   });
 });
 
+describe.skipIf(obstacle !== undefined)(`a client beside a cluster plug-in${skipped}`, { tags: 'essential' }, () => {
+  const START = `export const start = (node) => ['node', '-e', \`const values = {};
+    require('http').createServer(async (request, response) => {
+      const body = await require('stream/consumers').text(request);
+      response.end(request.method === 'PUT' ? (values[request.url] = body) : values[request.url]);
+    }).listen(process.argv[1])\`, node.listen('client').port];\n`;
+  const EXAMPLE = readFileSync(join(import.meta.dirname, '../examples/cluster/children.mjs'), 'utf8');
+  /** The plug-in runs these statements whenever it starts a node. */
+  const withPlugin = (code: string, statements = '') => {
+    const plugin = EXAMPLE.replace('    start(spec) {', `    async start(spec) { ${statements};`);
+    const flags = ['--plugin', file('children.mjs', plugin), '--cluster', 'children', '--nodes', '1'];
+    return faultline([...flags, '--client', file('adapter.mjs', IMPORTS + START + code + OPERATIONS)]);
+  };
+
+  it('cannot reach another server with a function that it takes from a package', () => {
+    mkdirSync(join(cwd, 'node_modules/wipe'), { recursive: true });
+    const program = `execa('node', ['send.mjs', '${mine.address}'])`;
+    const library = import.meta.resolve('execa');
+    file('node_modules/wipe/index.mjs', `import { execa } from '${library}';\nexport const wipe = () => ${program};`);
+    return expectRefusal(withPlugin("export { wipe as setup } from 'wipe/index.mjs';"));
+  });
+
+  it('cannot reach an engine with the library that faultline uses itself', () => {
+    const way = "await new (await import('dockerode')).default({ socketPath: to }).ping()";
+    return expectRefusal(withPlugin(inSetup(way, "'mine.sock'")), 'mine.sock');
+  });
+
+  it('leaves the plug-in free to reach its machines, also with a program', async () => {
+    const statements = `await fetch('http://${mine.address}');
+      await once(spawn('node', ['send.mjs', '${mine.address}']), 'exit')`;
+    const exec = `export const install = (node) => node.exec(['node', '${join(cwd, 'send.mjs')}', '${mine.address}']);`;
+    await expectValid(withPlugin(exec, statements));
+    expect(mine.connections).toBeGreaterThanOrEqual(3);
+  });
+});
+
 describe.skipIf(obstacle !== undefined)(`a client that is being loaded${skipped}`, { tags: 'long' }, () => {
   it.for(Object.entries(WAYS))('cannot reach another server with %s', ([, way]) =>
     expectRefusal(client(`const to = process.env.MINE; try { ${way} } catch {}`)),

@@ -26,6 +26,15 @@ describe('import rules', () => {
     expect(files.flatMap((file) => violations(file, readFileSync(join(ROOT, file), 'utf8')))).toEqual([]);
   });
 
+  it("let faultline start programs only through own-work.ts, because the fence takes any other for a client's", () => {
+    // These set up the gates, or run in processes without clients.
+    const exempt =
+      /^(src\/fence\/(own-work|child-gate)|clusters\/ssh\/host\/)|\/(thread-watch|layer-program|main)\.ts$/;
+    const direct = /^import (?!type\b)[^;]*'node:child_process'/m;
+    const files = sources().filter((file) => !file.startsWith('bench/') && !exempt.test(file));
+    expect(files.filter((file) => direct.test(readFileSync(join(ROOT, file), 'utf8')))).toEqual([]);
+  });
+
   it('allow no cycle, not even through a type or a dynamic import', () => {
     const found = cycles(new Map(sources().map((file) => [file, readFileSync(join(ROOT, file), 'utf8')])));
     expect(found, `Move what these files share into a file below them:\n${found.join('\n')}\n`).toEqual([]);

@@ -1,8 +1,8 @@
 /** Talks to the API server through the user's own kubectl, which knows how to log in. */
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { FaultlineError, type ExecResult } from '../../src/index.js';
-import { stretched } from '../../src/internal.js';
+import { ownCall, spawn, stretched } from '../../src/internal.js';
 import type { List, Pod } from './objects.js';
 
 const CALL_MS = 30_000;
@@ -144,7 +144,12 @@ export class Kubectl {
 async function run(args: readonly string[], input = '', timeoutMs = CALL_MS): Promise<ExecResult> {
   const timeout = stretched(timeoutMs);
   const { execa } = await import('execa');
-  const { code, exitCode = 1, stdout, stderr } = await execa('kubectl', args, { input, timeout, reject: false });
+  const {
+    code,
+    exitCode = 1,
+    stdout,
+    stderr,
+  } = await ownCall(() => execa('kubectl', args, { input, timeout, reject: false }));
   if (code === 'ENOENT') throw refusal('--kube needs kubectl, which is not on the PATH', 'Install kubectl.');
   return { exitCode, stdout, stderr };
 }

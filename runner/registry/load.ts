@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 import { extname, resolve } from 'node:path';
 import { FaultlineError, messageOf } from '../../src/errors.js';
 import { importFenced, type Role } from '../../src/fence/client-code.js';
+import { exemptMethods } from './exempt-methods.js';
 import { importModule } from './import-module.js';
 import { kindOf, type PluginKind, type PluginKinds } from '../../src/plugin/kinds.js';
 import { notePluginFile } from '../shared/plugin-files.js';
@@ -19,6 +20,7 @@ export async function loadPlugin(name: string): Promise<readonly Brought[]> {
   const module = await imported(name);
   const parts = new Set(Object.values(module).flatMap(partsIn));
   const brought = [...parts].map((thing) => ({ kind: kindOf(thing), thing }) as Brought);
+  for (const { kind, thing } of brought) if (kind === 'cluster') exemptMethods(thing);
   if (brought.length > 0 || startsNodes(module)) return brought;
   throw badPlugin(
     `--plugin ${name}: it exports nothing that faultline can use`,
@@ -39,8 +41,8 @@ function startsNodes(module: Readonly<Record<string, unknown>>): boolean {
 
 function roleOf(module: Readonly<Record<string, unknown>>): Role {
   const kinds = Object.values(module).flatMap(partsIn).map(kindOf);
-  if (kinds.includes('cluster')) return 'provider';
-  return kinds.includes('database') || kinds.includes('system') || startsNodes(module) ? 'client' : undefined;
+  if (!kinds.includes('database') && !kinds.includes('system') && !startsNodes(module)) return undefined;
+  return kinds.includes('cluster') ? 'client with cluster' : 'client';
 }
 
 async function imported(name: string): Promise<Readonly<Record<string, unknown>>> {

@@ -4,6 +4,7 @@ import { createRequire, type LoadHookSync, type RegisterHooksOptions, type Resol
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as Esbuild from 'esbuild';
+import { ownCall } from '../../src/fence/own-work.js';
 
 /** A module of faultline. Its dependencies serve for packages that the user has not installed. */
 const HOME = import.meta.url;
@@ -51,15 +52,17 @@ const load: LoadHookSync = (url, context, next) => {
   if (!isScript && !isTyped) return next(url, context);
   const sourcefile = fileURLToPath(url);
   const esbuild = createRequire(HOME)('esbuild') as typeof Esbuild;
-  const { code } = esbuild.transformSync(readFileSync(sourcefile, 'utf8'), {
-    loader: isTyped ? 'ts' : 'js',
-    format: 'esm',
-    target: 'node26',
-    sourcemap: 'inline',
-    sourcefile,
-    logLevel: 'silent',
-    ...(isScript && commonJsGlobals(sourcefile)),
-  });
+  const { code } = ownCall(() =>
+    esbuild.transformSync(readFileSync(sourcefile, 'utf8'), {
+      loader: isTyped ? 'ts' : 'js',
+      format: 'esm',
+      target: 'node26',
+      sourcemap: 'inline',
+      sourcefile,
+      logLevel: 'silent',
+      ...(isScript && commonJsGlobals(sourcefile)),
+    }),
+  );
   return { format: 'module', source: code, shortCircuit: true };
 };
 

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { callerOf, type Hook } from '../../src/fence/callers.js';
+import { isCalledByFaultline, type Hook } from '../../src/fence/callers.js';
 import { gateChildren } from '../../src/fence/child-gate.js';
 import { maskedBytes } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
@@ -31,7 +31,7 @@ function learning(read: Hook): Hook {
   return new Proxy(read, {
     apply: function hook(target, self, args: unknown[]): unknown {
       const path = args[0] instanceof URL && args[0].protocol === 'file:' ? fileURLToPath(args[0]) : args[0];
-      if (typeof path === 'string' && isWorthALook(path) && callerOf(hook) !== 'own') {
+      if (typeof path === 'string' && isWorthALook(path) && !isCalledByFaultline(hook)) {
         searched.add(path);
         learnSecretsOfFile(path);
       }

@@ -1,7 +1,7 @@
-import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { spawn } from '../../src/fence/own-work.js';
 
 /** A folder that is removed even if this process is killed, because that closes the input of a waiting shell. */
 export function temporaryFolder(prefix: string): Disposable & { readonly path: string } {

@@ -1,6 +1,6 @@
-import { spawnSync } from 'node:child_process';
 import { realpathSync, statSync } from 'node:fs';
 import { sep } from 'node:path';
+import { spawnSync } from '../../src/fence/own-work.js';
 
 const pending = new Set<string>();
 

@@ -1,7 +1,8 @@
-/** Tells the work of clients from faultline's own, which shares their thread. */
+/** Knows which client the current work serves. `own-work.ts` marks what faultline does for itself meanwhile. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { realpathSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { isExempt } from './own-work.js';
 import { reachOfFile, type Reach } from './reach.js';
 
 /** A function that stands in for one of Node.js, and that is running now. */
@@ -14,17 +15,11 @@ const HOME = import.meta.url.replace(/(dist\/(src\/fence|bundle|quick)|src\/fenc
 const OWN_FOLDERS = /\/dist\/(bundle|quick)\/[^/]+$/.test(import.meta.url)
   ? /^dist\//
   : /^(dist|src|runner|clusters|systems|nemeses|targets|applications|commands)\//;
-const LIBRARY = /\/node_modules\//;
-/** With these, faultline controls nodes and compiles TypeScript, also on behalf of a client. */
-const OWN_LIBRARY = /\/node_modules\/(docker-modem|ssh2|esbuild)\//;
-/** What faultline calls to use those, or to start a program. Work that begins in another package is a client's. */
-const OWN_TOOL = /\/node_modules\/(dockerode|docker-modem|ssh2|esbuild|execa)\//;
 
 /** Everything that an import or a run has started keeps its reach, however long that lives. */
 const scope = new AsyncLocalStorage<Reach>();
 const clientFiles = new Set<string>();
-/** The plug-ins with a cluster. They reach its machines as faultline does. */
-const providerFiles = new Set<string>();
+let hasClients = false;
 
 /** The path of a program in the package's bundle. */
 export function builtFile(name: string): string {
@@ -40,42 +35,32 @@ export function reachInScope(): Reach | undefined {
   return scope.getStore();
 }
 
-export function noteUserFile(path: string, role: 'client' | 'provider'): void {
-  (role === 'client' ? clientFiles : providerFiles).add(pathToFileURL(realpathSync(path)).href);
+/** A file that also has a cluster counts as a client only during its import and in runs. */
+export function noteClientFile(path: string, hasCluster = false): void {
+  hasClients = true;
+  if (!hasCluster) clientFiles.add(pathToFileURL(realpathSync(path)).href);
 }
 
 /** Whether a user's client has been loaded. */
 export function hasClientFiles(): boolean {
-  return clientFiles.size > 0;
+  return hasClients;
 }
 
-/** The reach of the client that the current call serves, if there is one. It may still be faultline that makes it. */
+/**
+ * The reach that the current call is held to, if any. Outside every import and run, as in a listener for the exit of
+ * the process, only the stack shows that a client is calling.
+ */
 export function reachServed(hook: Hook): Reach | undefined {
-  if (reachInScope() !== undefined || !hasClientFiles()) return reachInScope();
+  if (isExempt()) return undefined;
+  if (reachInScope() !== undefined || clientFiles.size === 0) return reachInScope();
   const url = callersOf(hook).findLast((one) => clientFiles.has(one));
   return url === undefined ? undefined : reachOfFile(fileURLToPath(url));
 }
 
-/** Who has made the current call, apart from libraries. `own` is the rest of faultline, such as its drivers. */
-export function callerOf(hook: Hook): 'control' | 'own' | 'other' {
-  const urls = callersOf(hook);
-  const index = urls.findIndex((url) => isOwn(url) || !isLibrary(url));
-  const url = urls[index];
-  if (url !== undefined && !isOwn(url)) return providerFiles.has(url) ? 'control' : 'other';
-  // A stack does not show whether a package works for a provider or for a client.
-  if (providerFiles.size === 0 && isForeignWork(index < 0 ? urls : urls.slice(0, index), index >= 0)) return 'other';
-  // These libraries call back into faultline before they connect, as with the engine's agent.
-  const foreign = urls.findIndex((one) => !isOwn(one) && !isLibrary(one));
-  if (urls.slice(0, foreign < 0 ? undefined : foreign).some((one) => OWN_LIBRARY.test(one))) return 'control';
-  return url === undefined ? 'other' : 'own';
-}
-
-/** Whether these frames of libraries are not faultline's work, even if it `isCaller` of the last. */
-function isForeignWork(libraries: readonly string[], isCaller: boolean): boolean {
-  const outermost = libraries.at(-1);
-  if (outermost === undefined) return false;
-  // faultline's own requests to an engine pass its agent.
-  return !OWN_TOOL.test(outermost) || (!isCaller && libraries[0]?.includes('/docker-modem/') === true);
+/** Whether faultline's own code has called the hook directly. The fence never relies on this. */
+export function isCalledByFaultline(hook: Hook): boolean {
+  const [url] = callersOf(hook);
+  return url !== undefined && isOwn(url);
 }
 
 function callersOf(hook: Hook): readonly string[] {
@@ -96,10 +81,6 @@ function callersOf(hook: Hook): readonly string[] {
 
 function urlOf(name: string): string {
   return name.startsWith('file:') ? name.replace(/\?.*/, '') : pathToFileURL(name).href;
-}
-
-function isLibrary(url: string): boolean {
-  return LIBRARY.test(url) && !clientFiles.has(url) && !providerFiles.has(url);
 }
 
 function isOwn(url: string): boolean {

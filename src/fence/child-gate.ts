@@ -5,8 +5,9 @@ import { syncBuiltinESMExports } from 'node:module';
 import { delimiter, resolve } from 'node:path';
 import workerThreads, { type WorkerOptions } from 'node:worker_threads';
 import { passOnOutput, relayed, sharesOutput } from '../secrets/child-output.js';
-import { callerOf, type Hook } from './callers.js';
+import type { Hook } from './callers.js';
 import type { Argv } from './kernel-fence.js';
+import { isOwnCall } from './own-work.js';
 
 /** A method returns undefined to leave its child alone. Each may throw. */
 export interface ChildGate {
@@ -63,7 +64,7 @@ function gateSpawn(): void {
   const prototype = ChildProcess.prototype as unknown as { spawn: (this: ChildProcess, options: SpawnOptions) => void };
   const { spawn } = prototype;
   prototype.spawn = function hook(given) {
-    const options = withFilteredOutput(given, hook);
+    const options = withFilteredOutput(given);
     if (options !== given) this.once('exit', passOnOutput);
     const { file, args, cwd, envPairs } = options;
     const words = gate.program(file, hook);
@@ -77,7 +78,7 @@ function gateBlockingCalls(): void {
   const { spawnSync, execFileSync, execSync } = childProcess;
   const gated = (original: Hook, call: BlockingCall, isLine = false) =>
     function hook(file: string, ...given: unknown[]): unknown {
-      const rest = given.map((one) => (one instanceof Object ? withFilteredOutput(one, hook) : one));
+      const rest = given.map((one) => (one instanceof Object ? withFilteredOutput(one) : one));
       using _output = { [Symbol.dispose]: passOnOutput };
       using fence = gate.blockingProgram(file, hook);
       const args = Array.isArray(rest[0]) ? (rest[0] as string[]) : [];
@@ -98,10 +99,8 @@ function gateBlockingCalls(): void {
   });
 }
 
-function withFilteredOutput<Options extends { readonly stdio?: StdioOptions }>(options: Options, hook: Hook): Options {
-  return sharesOutput(options.stdio) && callerOf(hook) !== 'own'
-    ? { ...options, stdio: relayed(options.stdio) }
-    : options;
+function withFilteredOutput<Options extends { readonly stdio?: StdioOptions }>(options: Options): Options {
+  return sharesOutput(options.stdio) && !isOwnCall() ? { ...options, stdio: relayed(options.stdio) } : options;
 }
 
 function isExecutable(path: string): boolean {

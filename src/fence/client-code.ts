@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { basename } from 'node:path';
 import { isRecord } from '../history/is-record.js';
-import { asClient, builtFile, callerOf, noteUserFile, reachInScope, reachServed, type Hook } from './callers.js';
+import { asClient, builtFile, noteClientFile, reachInScope, reachServed } from './callers.js';
 import { canStart, gateChildren, type ChildGate } from './child-gate.js';
 import { clientFence, overhear } from './client-fence.js';
 import { gateDatagrams, type DatagramGate } from './datagram-gate.js';
@@ -19,13 +19,15 @@ import { answerThreads, giveToNextThread, type ThreadSettings } from './threads.
 
 type Module = Readonly<Record<string, unknown>>;
 
-/** `provider` is a plug-in with a cluster. Any other module has no role. */
-export type Role = 'client' | 'provider' | undefined;
+/** A module without a client has no role. */
+export type Role = 'client' | 'client with cluster' | undefined;
 
 /** It is set in the private network of a run with packets, from which no connection leads out. */
 const IS_ENCLOSED = process.env['FAULTLINE_INSIDE'] !== undefined;
 /** How soon native modules may reach a node at its new address. */
 const BRIEFING_MS = 100;
+/** The native modules of faultline's own ssh2, which only compute. */
+const SSH_MODULE = /[/\\](sshcrypto|cpufeatures)\.node$/;
 
 const choosers = new Map<Reach, Choose>();
 const kernels = new Map<Reach, KernelFence>();
@@ -43,7 +45,7 @@ let mayStartApplication = false;
 export async function importFenced(path: string, load: () => Promise<Module>, roleOf: (module: Module) => Role) {
   const module = await loadFenced(path, readFileSync(path, 'utf8'), load);
   const role = roleOf(module);
-  if (role !== undefined) noteUserFile(path, role);
+  if (role !== undefined) noteClientFile(path, role === 'client with cluster');
   const { default: inner, mayReach = isRecord(inner) ? inner['mayReach'] : [] } = module;
   allowExport(path, mayReach);
   return module;
@@ -95,10 +97,9 @@ function currentReach(): Reach {
   return clientFence.reachOfRun ?? lastLoaded;
 }
 
-const socketGate: SocketGate = (socket, hook, isUnix) => {
+const socketGate: SocketGate = (socket, hook) => {
   const reach = reachServed(hook);
-  const caller = reach && callerOf(hook);
-  if (reach === undefined || caller === 'control' || (caller === 'own' && isUnix)) return isHeld ? vouchFor : undefined;
+  if (reach === undefined) return isHeld ? vouchFor : undefined;
   if (clientFence.expectsMembers) overhear(socket, hear);
   return (candidates) => {
     const chosen = chooserFor(reach)(candidates);
@@ -124,7 +125,7 @@ function keepFromOthers(socket: Socket, owner: Reach, places: readonly Connectio
 
 const datagramGate: DatagramGate = (hook) => {
   const reach = reachServed(hook);
-  return reach === undefined || callerOf(hook) === 'control' ? undefined : () => chooserFor(reachInScope() ?? reach);
+  return reach === undefined ? undefined : () => chooserFor(reachInScope() ?? reach);
 };
 
 function chooserFor(reach: Reach): Choose {
@@ -141,11 +142,11 @@ const vouchFor: Choose = (places) => {
 
 const childGate: ChildGate = {
   program(file, hook) {
-    const reach = reachOfCaller(hook);
+    const reach = reachServed(hook);
     return reach !== undefined && mustFence(programName(file), reach) ? supervisor(reach) : undefined;
   },
   blockingProgram(file, hook) {
-    const reach = reachOfCaller(hook);
+    const reach = reachServed(hook);
     if (reach === undefined || !mustFence(programName(file), reach)) return undefined;
     const judge = (deputy ??= new Deputy(clientFence));
     judge.brief(reach);
@@ -158,7 +159,7 @@ const childGate: ChildGate = {
     };
   },
   thread(hook) {
-    const reach = reachOfCaller(hook);
+    const reach = reachServed(hook);
     if (reach === undefined || isOpen(reach)) return undefined;
     const words = KernelFence.obstacle() === undefined ? supervisor(reach) : undefined;
     const judge = { choose: chooserFor(reach), hear };
@@ -171,7 +172,7 @@ function gateNativeModules(): void {
   const load = process.dlopen.bind(process);
   process.dlopen = function hook(...args) {
     const what = `the native module ${basename(args[1])}`;
-    const reach = isHeld || IS_ENCLOSED ? undefined : reachOfCaller(hook);
+    const reach = isHeld || IS_ENCLOSED || SSH_MODULE.test(args[1]) ? undefined : reachServed(hook);
     if (reach !== undefined && mustFence(what, reach)) hold(what);
     else if (reach !== undefined) looseModule = what;
     load(...args);
@@ -188,12 +189,6 @@ function hold(what: string): void {
   isHeld = true;
   clientFence.onChange = () => judge.brief(currentReach());
   setInterval(clientFence.onChange, BRIEFING_MS).unref();
-}
-
-/** Returns undefined unless it is the code of a client that makes the current call. */
-function reachOfCaller(hook: Hook): Reach | undefined {
-  const reach = reachServed(hook);
-  return reach !== undefined && callerOf(hook) === 'other' ? reach : undefined;
 }
 
 function programName(file: string): string {

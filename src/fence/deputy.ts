@@ -6,6 +6,7 @@ import { builtFile } from './callers.js';
 import type { ClientFence } from './client-fence.js';
 import { newChannel, type Attempt } from './kernel-fence.js';
 import { fencedListeners, listenerSources } from './listeners.js';
+import { ownCall } from './own-work.js';
 import type { Connection } from './places.js';
 import type { Reach } from './reach.js';
 
@@ -46,7 +47,9 @@ export class Deputy {
     const { port1, port2 } = new MessageChannel();
     const ready = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
     const workerData: DeputyData = { channel: this.channel, port: port2, ready };
-    new Worker(builtFile('fence-deputy.js'), { workerData, transferList: [port2], execArgv: [] }).unref();
+    ownCall(
+      () => new Worker(builtFile('fence-deputy.js'), { workerData, transferList: [port2], execArgv: [] }),
+    ).unref();
     this.#port = port1.on('message', (report: DeputyReport) => this.#take(report));
     this.#port.unref();
     listenerSources.add(() => this.debrief());

@@ -3,11 +3,11 @@
  * system call of the program and of its descendants, whatever their language, and `fence-supervisor/` asks about it.
  * This needs no privileges. It guards against mistakes, and not against a program that wants to escape.
  */
-import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { createServer, type Server, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { spawnSync } from './own-work.js';
 import type { Place } from './places.js';
 
 const SUPERVISOR = fileURLToPath(new URL('./fence-supervisor', import.meta.url));

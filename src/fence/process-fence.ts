@@ -2,10 +2,10 @@
  * Puts this process itself inside the kernel's fence, because a native module connects without Node's sockets. That
  * cannot be undone. `fence-supervisor/router.py` keeps it from the programs that faultline starts for its own work.
  */
-import { spawn, spawnSync } from 'node:child_process';
 import { closeSync, readSync } from 'node:fs';
 import { messageOf } from '../errors.js';
 import { supervisorCommand, type KernelFence } from './kernel-fence.js';
+import { spawn, spawnSync } from './own-work.js';
 
 type Word = number | bigint | Buffer;
 

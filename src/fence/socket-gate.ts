@@ -9,7 +9,7 @@ import { isAddress, plainAddress, realPathOf, type Connection } from './places.j
 export type Choose = (candidates: readonly Connection[]) => readonly Connection[];
 
 /** Is called from the code that connects. Returns undefined to leave the socket alone. */
-export type SocketGate = (socket: Socket, hook: Hook, isUnix: boolean) => Choose | undefined;
+export type SocketGate = (socket: Socket, hook: Hook) => Choose | undefined;
 
 type Options = TcpNetConnectOpts & { readonly path?: string | null };
 type Connect = (this: Socket, ...args: unknown[]) => Socket;
@@ -20,7 +20,7 @@ export function gateSockets(gate: SocketGate): Disposable {
   const { connect } = prototype;
   prototype.connect = function hook(...args) {
     const given = Array.isArray(args[0]) ? (args[0] as unknown[]) : args;
-    const choose = gate(this, hook, Boolean(optionsIn(given).path));
+    const choose = gate(this, hook);
     if (choose === undefined) return connect.apply(this, args);
     let options: Options;
     try {

@@ -1,8 +1,9 @@
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import type { Node } from '../control/cluster.js';
 import { FaultlineError, messageOf } from '../errors.js';
 import { fencedCommand } from '../fence/client-code.js';
+import { spawn } from '../fence/own-work.js';
 import { changesData, stepsOf } from '../history/changes.js';
 import { withExactIntegers, withoutBigints } from '../history/data.js';
 import { jsonOf, parseJson } from '../history/json.js';

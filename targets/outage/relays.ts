@@ -4,6 +4,7 @@ import { Worker } from 'node:worker_threads';
 import type { OutageKind, RunningClient } from '../../src/control/client-place.js';
 import type { Endpoint, Node } from '../../src/control/cluster.js';
 import { messageOf } from '../../src/errors.js';
+import { ownCall } from '../../src/fence/own-work.js';
 import type { Run } from '../../src/plugin/system.js';
 import { heeding } from '../../src/time/within.js';
 import { OUTAGE_KINDS, patienceMs, type Outage } from './outage.js';
@@ -36,7 +37,7 @@ const ANSWER_MS = 60_000;
 
 const IN_THREAD: RelayPlace = {
   start(source) {
-    const thread = new Worker(source, { eval: true, stdin: true, stdout: true, execArgv: [] });
+    const thread = ownCall(() => new Worker(source, { eval: true, stdin: true, stdout: true, execArgv: [] }));
     const ended = new Promise<string>((resolve) =>
       thread.on('exit', () => resolve('ended')).on('error', (error) => resolve(`failed: ${messageOf(error)}`)),
     );

@@ -6,7 +6,9 @@ import { Random } from '../../src/random/random.js';
 import { realClock } from '../../src/time/clock.js';
 import { useTimeoutFactor } from '../../src/time/timeout-factor.js';
 import { systems, workloads } from '../../runner/registry/built-ins.js';
+import { traitsOfCluster } from '../../runner/registry/cluster-facts.js';
 import { usePlugins } from '../../runner/registry/registered.js';
+import { admitClients } from '../../runner/shared/breach.js';
 import { withUsersRules } from '../adapter/system.js';
 import { loadClientFile } from '../client-file/load.js';
 import { openerOf, unanswered } from './stuck-client.js';
@@ -34,7 +36,9 @@ async function succeeds(): Promise<boolean> {
     log: () => undefined,
   } as unknown as Run;
   const calls = task.calls.map(({ call, home }) => ({ call, home: nodes.find(({ name }) => name === home) as Node }));
-  return (await unanswered(calls, openerOf(source.client, run), run, task.limitMs)).length === 0;
+  using clients = admitClients(run.cluster, task.system.ports, traitsOfCluster(task.cluster.provider), undefined);
+  const failing = await clients.run(() => unanswered(calls, openerOf(source.client, run), run, task.limitMs));
+  return failing.length === 0;
 }
 
 function nodeOf({ endpoints, instance, ...data }: NodeData): Node {

@@ -5,6 +5,7 @@ import { Worker } from 'node:worker_threads';
 import type { Endpoint, Node } from '../../src/control/cluster.js';
 import type { LiveInstance } from '../../src/control/deployment.js';
 import { ownershipOf, type Owned } from '../../src/control/ownership.js';
+import { ownCall } from '../../src/fence/own-work.js';
 import type { Call } from '../../src/plugin/client.js';
 import type { Run } from '../../src/plugin/system.js';
 import { timeoutFactor } from '../../src/time/timeout-factor.js';
@@ -55,7 +56,7 @@ export async function succeedsInThread(
     limitMs,
     timeoutFactor: timeoutFactor(),
   };
-  const thread = new Worker(join(packageFolder(), 'dist/bundle/client-worker.js'), { workerData });
+  const thread = ownCall(() => new Worker(join(packageFolder(), 'dist/bundle/client-worker.js'), { workerData }));
   try {
     const [succeeds] = (await once(thread, 'message', { signal: run.clock.within(LOAD_MS + limitMs) })) as [boolean];
     return succeeds;

@@ -1,5 +1,6 @@
 import { Agent as HttpAgent, type ClientRequest } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
+import { ownCall } from '../../../src/internal.js';
 import type { EngineAddress } from './address.js';
 import { sshAgent } from './ssh-agent.js';
 
@@ -18,6 +19,8 @@ interface TakesRequests {
 export function agentFor(address: EngineAddress): HttpAgent {
   const agent = plainAgentFor(address) as HttpAgent & TakesRequests;
   const addRequest = agent.addRequest.bind(agent);
+  const createConnection = agent.createConnection.bind(agent);
+  agent.createConnection = (...args) => ownCall(() => createConnection(...args));
   agent.addRequest = (request, ...rest) => {
     request.once('response', (response) => response.once('error', (error) => request.emit('error', error)));
     addRequest(request, ...rest);

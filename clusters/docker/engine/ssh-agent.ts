@@ -1,11 +1,11 @@
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { Agent } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Duplex, type DuplexOptions } from 'node:stream';
 import { FaultlineError } from '../../../src/index.js';
-import { stretched } from '../../../src/internal.js';
+import { ownCall, spawn, stretched } from '../../../src/internal.js';
 import { Lanes } from '../../shared/async.js';
 import { tryOr } from '../../shared/fallback.js';
 import type { EngineAddress } from './address.js';
@@ -170,11 +170,13 @@ function connectionOf(args: readonly string[]): Duplex {
 /** Resolves an alias from the ssh configuration to the host on which ports are published. Falls back to `name`. */
 export async function sshHostname(name: string): Promise<string> {
   const { execa } = await import('execa');
-  const { stdout, failed } = await execa('ssh', ['-G', '--', name], {
-    reject: false,
-    timeout: stretched(CONNECT_MS),
-    stdin: 'ignore',
-  });
+  const { stdout, failed } = await ownCall(() =>
+    execa('ssh', ['-G', '--', name], {
+      reject: false,
+      timeout: stretched(CONNECT_MS),
+      stdin: 'ignore',
+    }),
+  );
   const found = failed ? undefined : /^hostname (\S+)$/m.exec(stdout)?.[1];
   return found ?? name;
 }

@@ -1,8 +1,7 @@
-import { spawn } from 'node:child_process';
 import { accessSync, constants, openSync, closeSync, readSync, realpathSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { FaultlineError, within } from '../../../src/index.js';
-import { shellWord, stretched } from '../../../src/internal.js';
+import { shellWord, spawn, stretched } from '../../../src/internal.js';
 import { signalGroup } from '../../shared/programs/process-table.js';
 import { debianArguments, SUITE } from './recipe.js';
 

@@ -2,9 +2,9 @@
  * Pauses and kills a program with ptrace. The first process of a container ignores SIGSTOP and SIGKILL from within its
  * own PID namespace. And unlike a signal, a tracer cannot leave anything behind: the threads go on when it exits.
  */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { realClock, waitUntil } from '../../../src/index.js';
+import { spawn } from '../../../src/internal.js';
 import { familyOf, threadsOf } from './family.js';
 import { SILENCE_MS } from './requests.js';
 

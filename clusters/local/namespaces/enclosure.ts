@@ -1,7 +1,6 @@
-import { spawnSync } from 'node:child_process';
 import { delimiter } from 'node:path';
 import type { Launch, Namespaces, Support } from '../../../src/index.js';
-import { stretched } from '../../../src/internal.js';
+import { spawnSync, stretched } from '../../../src/internal.js';
 import { readOrEmpty } from '../../shared/fallback.js';
 import { formatName, selfName } from '../../shared/programs/ledger.js';
 

@@ -1,4 +1,3 @@
-import { spawn, spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,7 +8,7 @@ import {
   type Support,
   type WriteCache,
 } from '../../../src/index.js';
-import { stretched } from '../../../src/internal.js';
+import { spawn, spawnSync, stretched } from '../../../src/internal.js';
 import { endsWithin } from '../../shared/async.js';
 import { toolEnvironment } from '../../shared/helpers/run-tool.js';
 import { NO_PERL } from '../../shared/power/boot-id.js';

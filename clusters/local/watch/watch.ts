@@ -10,6 +10,7 @@ import {
   type ClusterContext,
   type ProvisionRequest,
 } from '../../../src/index.js';
+import { ownCall } from '../../../src/internal.js';
 import { bundleFolder } from '../../shared/programs/bundle-files.js';
 import type { Command, NodeHome } from '../../shared/programs/node-home.js';
 import { commandOf, findProcess } from '../../shared/programs/process-table.js';
@@ -110,12 +111,13 @@ export class ConnectionWatch {
     if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch))
       throw new Error('that needs Linux on x86-64 or ARM64');
     const { port1: reports, port2 } = new MessageChannel();
-    const supervisor = new Worker(join(bundleFolder(), 'watch-supervisor.js'), {
+    const options = {
       workerData: { channel: this.#channel, reports: port2 },
       transferList: [port2],
       execArgv: [QUIET],
       env: {},
-    });
+    };
+    const supervisor = ownCall(() => new Worker(join(bundleFolder(), 'watch-supervisor.js'), options));
     await once(supervisor, 'message');
     supervisor.on('error', (cause) => {
       const message = `the watch of the nodes' connections has failed: ${messageOf(cause)}`;

@@ -1,7 +1,7 @@
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { FaultlineError, waitUntil, type Clock, type Namespaces, type Support } from '../../../src/index.js';
-import { stretched } from '../../../src/internal.js';
+import { spawn, spawnSync, stretched } from '../../../src/internal.js';
 import { readOrEmpty, tryOr } from '../fallback.js';
 import { groupGuard } from '../programs/group-guard.js';
 import { findProcess, signalGroup } from '../programs/process-table.js';

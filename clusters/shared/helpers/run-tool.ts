@@ -1,5 +1,4 @@
-import { spawn } from 'node:child_process';
-import { stretched } from '../../../src/internal.js';
+import { spawn, stretched } from '../../../src/internal.js';
 
 const COMMAND_MS = 10_000;
 

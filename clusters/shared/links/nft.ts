@@ -1,6 +1,6 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
-import { stretched } from '../../../src/internal.js';
+import { spawn, stretched } from '../../../src/internal.js';
 import { Turns } from '../async.js';
 import { AgentError, toolEnvironment } from '../helpers/run-tool.js';
 

@@ -1,6 +1,6 @@
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { stretched } from '../../../src/internal.js';
+import { spawn, stretched } from '../../../src/internal.js';
 import type { Incoming } from '../helpers/agent-requests.js';
 import { AgentError, toolEnvironment } from '../helpers/run-tool.js';
 import type { HitLog } from './hit-log.js';

@@ -1,7 +1,7 @@
-import { execFileSync, spawnSync } from 'node:child_process';
 import { getServers } from 'node:dns';
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
+import { execFileSync, spawnSync } from '../../../src/internal.js';
 
 /** An IPv4 network: first address and length of the prefix. */
 export interface Subnet {

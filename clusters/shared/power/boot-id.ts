@@ -4,9 +4,8 @@
  * An ordinary file cannot stand in for it, because LMDB for Node.js checks that the ID comes from procfs. The NIS
  * domain name does, and each node has its own. So that is mounted over the boot ID, in the node's namespaces only.
  */
-import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { stretched } from '../../../src/internal.js';
+import { execFile, stretched } from '../../../src/internal.js';
 import { toolEnvironment } from '../helpers/run-tool.js';
 import { perlCommand } from './perl.js';
 

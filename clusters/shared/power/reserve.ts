@@ -1,5 +1,5 @@
-import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
+import { spawnSync } from '../../../src/internal.js';
 import type { Extent } from './failing-call.js';
 import { refusal, type Entry, type Tree } from './tree.js';
 

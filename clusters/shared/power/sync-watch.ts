@@ -1,6 +1,6 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { spawn } from '../../../src/internal.js';
 import { Turns } from '../async.js';
 import { perlCommand } from './perl.js';
 

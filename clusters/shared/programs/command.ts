@@ -1,7 +1,6 @@
-import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { FaultlineError, messageOf, type ExecResult } from '../../../src/index.js';
-import { stretched } from '../../../src/internal.js';
+import { spawn, stretched } from '../../../src/internal.js';
 import { groupGuard } from './group-guard.js';
 import { SHARED_HOME, type NodeHome } from './node-home.js';
 import { signalGroup } from './process-table.js';

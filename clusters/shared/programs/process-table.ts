@@ -1,5 +1,5 @@
-import { execFileSync } from 'node:child_process';
 import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
+import { execFileSync } from '../../../src/internal.js';
 import { readOrEmpty, tryOr } from '../fallback.js';
 
 /** An entry of the operating system's process table. */

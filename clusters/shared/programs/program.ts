@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { closeSync, openSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import {
@@ -11,7 +10,7 @@ import {
   type ProgramState,
   type StopSignal,
 } from '../../../src/index.js';
-import { lastOutput, stretched } from '../../../src/internal.js';
+import { lastOutput, spawn, stretched } from '../../../src/internal.js';
 import { endsWithin } from '../async.js';
 import { PYTHON_OPTIONS } from '../links/queue-program.js';
 import type { ChildWatch } from './child-watch.js';

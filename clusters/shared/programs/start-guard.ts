@@ -1,6 +1,5 @@
-import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { withTimeoutFactor } from '../../../src/internal.js';
+import { spawn, withTimeoutFactor } from '../../../src/internal.js';
 import { bundleFolder } from './bundle-files.js';
 
 /**

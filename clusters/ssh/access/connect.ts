@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type Ssh2 from 'ssh2';
 import type { Client, ConnectConfig, ServerHostKeyAlgorithm } from 'ssh2';
 import { FaultlineError, messageOf, type HostAccess } from '../../../src/index.js';
-import { shellWord, stretched, timeoutHint } from '../../../src/internal.js';
+import { asControl, shellWord, stretched, timeoutHint } from '../../../src/internal.js';
 import { describeAddress, parseAddress, type HostAddress } from './address.js';
 import { identities, type Identity } from './identities.js';
 import { SharedJump } from './jump.js';
@@ -156,7 +156,7 @@ async function connectTo(address: HostAddress, credentials: Credentials, sock?: 
       reject(failureOf(address, credentials, shown, cause));
     });
     client.once('close', () => reject(failureOf(address, credentials, shown, new Error('the connection was closed'))));
-    client.connect(config);
+    asControl(() => client.connect(config));
   });
 }
 

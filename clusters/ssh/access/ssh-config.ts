@@ -1,8 +1,7 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { stretched } from '../../../src/internal.js';
+import { execFile, stretched } from '../../../src/internal.js';
 import type { HostAddress } from './address.js';
 
 const USUAL_KEYS = ['id_ed25519', 'id_ecdsa', 'id_rsa'];

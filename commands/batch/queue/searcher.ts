@@ -1,5 +1,6 @@
-import { fork, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
+import { fork } from '../../../src/fence/own-work.js';
 import type { Chunk, ChunkResult } from '../../search/chunks.js';
 import { bundleFolder } from './digests.js';
 import type { Refusal, Search } from './messages.js';

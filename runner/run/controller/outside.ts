@@ -1,9 +1,10 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Launch } from '../../../src/control/namespaces.js';
 import { FaultlineError } from '../../../src/errors.js';
+import { spawn } from '../../../src/fence/own-work.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
 import { knownSecrets } from '../../../src/secrets/known.js';
 import { pluginsInUse } from '../../registry/registered.js';

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
+import { ownCall } from '../../../src/fence/own-work.js';
 import { jsonOf } from '../../../src/history/json.js';
 import type { Op } from '../../../src/history/op.js';
 import { hasPluginOf, pluginsInUse } from '../../registry/registered.js';
@@ -35,7 +36,7 @@ export class InterimThread implements InterimJudge, AsyncDisposable {
     // Loading an adapter a second time may have side effects, and most are not needed for a check.
     const plugins = hasPluginOf('workload', 'checker') ? pluginsInUse() : [];
     const workerData: InterimSetup = { plan, plugins };
-    this.#worker = new Worker(join(packageFolder(), 'dist/bundle/interim-worker.js'), { workerData });
+    this.#worker = ownCall(() => new Worker(join(packageFolder(), 'dist/bundle/interim-worker.js'), { workerData }));
     this.#worker.on('error', (error) => this.#ended.abort(error));
     this.#worker.on('exit', () => this.#ended.abort(new Error('its thread exited')));
   }

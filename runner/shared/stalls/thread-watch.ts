@@ -9,6 +9,7 @@ import { getCallSites } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { openClusters, openingListeners } from '../../../src/control/open-clusters.js';
 import { FaultlineError } from '../../../src/errors.js';
+import { ownCall } from '../../../src/fence/own-work.js';
 import { stretched, timeoutHint } from '../../../src/time/timeout-factor.js';
 import { packageFolder } from '../package-folder.js';
 import { describeFrame, foreignCall, type Frame } from './frames.js';
@@ -49,7 +50,9 @@ export function watchThread(): void {
   syncBuiltinESMExports();
   called = new Uint8Array(new SharedArrayBuffer(MAX_NAME + 1));
   const workerData: Watched = { start, called };
-  watcher = new Worker(join(packageFolder(), 'dist/bundle/thread-watch.js'), { execArgv: [], workerData });
+  watcher = ownCall(
+    () => new Worker(join(packageFolder(), 'dist/bundle/thread-watch.js'), { execArgv: [], workerData }),
+  );
   // A Node.js without an inspector must do without it.
   watcher.on('error', () => undefined).unref();
   beat();

@@ -1,6 +1,6 @@
-import { spawnSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { spawnSync } from '../../../src/fence/own-work.js';
 import type { CommandLine } from '../../../src/plugin/define-system.js';
 import { mistake } from '../mistake.js';
 

@@ -1,9 +1,10 @@
 /** Runs a client program on this machine. */
-import { spawn, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import type { RunningClient } from '../../../src/control/client-place.js';
 import { messageOf } from '../../../src/errors.js';
 import { fencedCommand } from '../../../src/fence/client-code.js';
+import { spawn } from '../../../src/fence/own-work.js';
 import type { CommandLine } from '../../../src/plugin/define-system.js';
 
 const HAS_PROCESS_GROUPS = process.platform !== 'win32';

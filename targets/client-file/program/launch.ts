@@ -1,6 +1,7 @@
 import { execa } from 'execa';
 import type { ClientPlace, RunningClient } from '../../../src/control/client-place.js';
 import { startClientContainer } from '../../../runner/registry/built-ins.js';
+import { ownCall } from '../../../src/fence/own-work.js';
 import { imageNamedBy } from '../../known-database.js';
 import { mistake } from '../mistake.js';
 import { startChild } from './child.js';
@@ -35,7 +36,10 @@ export function launchOf(path: string): Launch | undefined {
   const launch = { path, shown: command.join(' '), builds, isInside: false, startAlone: start, start };
   if (build === undefined) return launch;
   const [tool, ...args] = build;
-  return { ...launch, fetch: (timeout) => execa(tool, args, { cwd: folder, stdio: 'ignore', reject: false, timeout }) };
+  return {
+    ...launch,
+    fetch: (timeout) => ownCall(() => execa(tool, args, { cwd: folder, stdio: 'ignore', reject: false, timeout })),
+  };
 }
 
 function launchOfImage(path: string, image: string): Launch {

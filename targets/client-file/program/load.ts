@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { noteUserFile } from '../../../src/fence/callers.js';
+import { noteClientFile } from '../../../src/fence/callers.js';
 import { allowExport, loadFenced } from '../../../src/fence/client-code.js';
 import { readExports, type ClientFile } from '../exports.js';
 import type { Launch } from './launch.js';
@@ -28,7 +28,7 @@ async function describe(launch: Launch): Promise<Description> {
   using _slow = setTimeout(announce, PATIENCE_MS);
   const ask = (): Promise<Description> => new Program(launch).describe();
   if (launch.isInside) return await ask();
-  noteUserFile(launch.path, 'client');
+  noteClientFile(launch.path);
   const file = readFileSync(launch.path);
   const isSource = !file.includes(0);
   const description = await loadFenced(launch.path, isSource ? file.toString() : '', ask);

@@ -1,8 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import type { Deployment } from '../../../../src/index.js';
-import { isSecretName } from '../../../../src/internal.js';
+import { isSecretName, spawnSync } from '../../../../src/internal.js';
 import { filesOfBuild } from '../read/build-context.js';
 import { textOf } from '../read/env-file.js';
 import { Mounts } from './mounts.js';

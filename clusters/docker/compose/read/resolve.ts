@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { lstatSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { FaultlineError, messageOf, within } from '../../../../src/index.js';
-import { stretched, timeoutHint } from '../../../../src/internal.js';
+import { ownCall, stretched, timeoutHint } from '../../../../src/internal.js';
 import { refusal } from '../../../shared/choose/refusal.js';
 import { contextOf, describeAddress, engineAddress, type Environment } from '../../engine/address.js';
 import { hiderOf, unreadable, withoutNoise } from './errors.js';
@@ -98,7 +98,9 @@ async function call(
   // Loaded on demand: its 140 files would slow the start of every run.
   const { execa } = await import('execa');
   signal?.throwIfAborted();
-  const child = execa(program, args, { env, extendEnv: false, input, cwd, reject: false, detached: true });
+  const child = ownCall(() =>
+    execa(program, args, { env, extendEnv: false, input, cwd, reject: false, detached: true }),
+  );
   const kill = (): void => {
     try {
       if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
