@@ -44,10 +44,11 @@ function withStarvedRun(result: CheckResult, { judges }: Checker, history: Histo
 }
 
 function unlessDoubted(stuck: CheckResult, history: History, rival: Rival | undefined): CheckResult {
-  const starved = rival && starvedRecovery(history, stuck.anomalies, rival);
-  if (starved !== undefined) return withheld(stuck, starved);
   const note = history.notes.find((op) => isRunnerNote(op, STUCK_CLIENT));
-  if (note === undefined) return stuck;
+  if (note === undefined) {
+    const starved = rival && starvedRecovery(history, stuck.anomalies, rival);
+    return starved === undefined ? stuck : withheld(stuck, starved);
+  }
   const reason: UnknownReason = {
     kind: 'too-little-evidence',
     brief: 'The client got stuck, so the run cannot show whether the system recovers.',
