@@ -107,12 +107,6 @@ export function isFromOutside({ how }: Pick<ExitNote, 'how'>): boolean {
   return SENT_SIGNALS.includes(how);
 }
 
-/** Whether a correct program could end like this on purpose, whatever its message is about. */
-export function mayBeHabit({ how, line }: Pick<ExitNote, 'how' | 'line'>): boolean {
-  if (how === OUT_OF_MEMORY || isBadAccess(how) || isLine(line, 'accident', 'slip', 'exhaustion')) return false;
-  return isLine(line, 'thrown') || !isLine(line, 'death', 'failure');
-}
-
 /** A stack trace or an abort shows a bug, unless its message is about the surroundings. */
 export function pleaOf({ reason, own }: Report): Plea {
   const blames = !isLine(reason, 'accident', 'slip') && own.some((text) => isLine(text, 'blame'));

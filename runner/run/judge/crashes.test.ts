@@ -209,17 +209,11 @@ describe('an exit that may be deliberate', () => {
     expect((await checkOn(nodes, ...events)).valid).toBe(isExcused);
   });
 
-  const thrown = (s: number, line = 'Error: nobody is left to talk to') => crash(s, line, { how: 'exit code 1' });
+  const thrown = (s: number) => crash(s, 'Error: the entry is unavailable', { how: 'exit code 1' });
   const ofChild = (s: number, how: string) => exit(s, { how, line: undefined, child: 'store' });
 
   it.each<[string, number, Event[], boolean | 'unknown']>([
-    ['an uncaught error during a partition', 3, [...PARTITION, thrown(15)], 'unknown'],
-    ['a panic while another node is down', 3, [...KILL_OF_N2, crash(15, 'panic: alone')], 'unknown'],
-    ['an uncaught error right after a pause', 1, [...PAUSE, thrown(20.5)], 'unknown'],
-    ['an uncaught error that recurs after the partition', 3, [...PARTITION, thrown(15), thrown(23)], false],
-    ['an uncaught error at the start after a kill of all nodes', 3, [...KILL_OF_ALL, thrown(19.5)], false],
-    ['a failed assertion during a partition', 3, [...PARTITION, thrown(15, 'Assertion failed')], false],
-    ['a mistake in the code during a partition', 3, [...PARTITION, thrown(15, 'TypeError: x is null')], false],
+    ['an uncaught error during a partition', 3, [...PARTITION, thrown(15)], false],
     ['the failure of a child', 1, [ofChild(5, 'exit code 1')], false],
     ['the failure of a child during a partition', 3, [...PARTITION, ofChild(15, 'exit code 1')], true],
     ['the end of a child without a status', 1, [ofChild(5, 'an unknown status')], 'unknown'],

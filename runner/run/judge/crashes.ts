@@ -8,7 +8,7 @@ import type { Op } from '../../../src/history/op.js';
 import type { Anomaly, Checker, CheckResult, UnknownReason } from '../../../src/plugin/checker.js';
 import { NS_PER_MS, NS_PER_S } from '../../../src/time/clock.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import { exitWords, mayBeHabit, OUT_OF_MEMORY, UNKNOWN_STATUS } from '../../shared/exits.js';
+import { exitWords, OUT_OF_MEMORY, UNKNOWN_STATUS } from '../../shared/exits.js';
 import { nameOf } from '../../shared/finding-names.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
 import { withShortPanic } from '../../shared/panics.js';
@@ -20,7 +20,7 @@ import { BEFORE_FAULTS, faultBefore } from './fault-before.js';
 import { isKnownIn } from './known.js';
 import { EXCUSES, LogExcuses, type Excuse } from './log-excuses.js';
 import { recoveryStory } from './point-cause.js';
-import { AFTERMATH_NS, Upsets, type Departure } from './upsets.js';
+import { AFTERMATH_NS, type Departure } from './upsets.js';
 
 export const CRASH = 'crash';
 /** A crash says less than a wrong answer, and more than a line in a log. */
@@ -85,8 +85,7 @@ function checkCrashes(scene: Scene): CheckResult {
   const settledUntil = firstOpenFault(history);
   const crashes = exits.filter(({ isCrash, event }) => isCrash && event < settledUntil);
   const unexcused = crashes.filter((crash) => !excuses.has(crash));
-  const upsets = new Upsets(plan, history);
-  const doubts = unexcused.map((crash) => doubtAbout(crash, scene, upsets));
+  const doubts = unexcused.map((crash) => doubtAbout(crash, scene));
   const counted = unexcused.filter((_, i) => doubts[i] === undefined);
   const isKnown = ({ line, how }: Exit): boolean => isKnownIn(plan, { kind: CRASH, quote: line ?? how });
   counted.sort((a, b) => Number(isKnown(a)) - Number(isKnown(b)));
@@ -134,7 +133,7 @@ function departureOf(exit: Exit): Exit & Departure {
 }
 
 /** Says why the run cannot decide about an exit that has no excuse, if that is so. */
-function doubtAbout(exit: Exit, scene: Scene, upsets: Upsets): Doubt | undefined {
+function doubtAbout(exit: Exit, scene: Scene): Doubt | undefined {
   const { node, how, child, mayBeDeliberate } = exit;
   const words = exitWords(exit);
   if (mayHaveStarved(exit, scene)) {
@@ -153,23 +152,7 @@ function doubtAbout(exit: Exit, scene: Scene, upsets: Upsets): Doubt | undefined
       advice: `Is it restarted on purpose? Then add '${child}' to ignoredLogPatterns. If not, it has crashed.`,
     };
   }
-  // faultline knows the deliberate exits of the other systems.
-  const hasUnknownHabits = scene.plan.logPatterns?.deaths !== undefined;
-  // The user has already called a known finding a bug.
-  if (isKnownIn(scene.plan, { kind: CRASH, quote: exit.line ?? how })) return undefined;
-  if (!hasUnknownHabits || !mayBeHabit(exit) || !upsets.wasInForce(departureOf(exit))) return undefined;
-  return doubtOfHabit(node, `It exited ${words}. ${faultBefore(exit, scene.plan, scene.history)}`);
-}
-
-/** Asks about an exit during a fault, when only its message could tell a bug from a deliberate stop. */
-export function doubtOfHabit(node: string, message: string): Doubt {
-  return {
-    summary: 'a node exited during a fault, perhaps on purpose',
-    brief: `${node} exited during a fault, which may be a bug or its way to give up.`,
-    message,
-    advice:
-      'Is that exit deliberate? Then add its message to ignoredLogPatterns. If it is a bug, add it to logPatterns.',
-  };
+  return undefined;
 }
 
 /** A node may be right to stop if the whole run stood still, or to say that it has lost others that got no time. */
@@ -182,7 +165,7 @@ function mayHaveStarved({ mayBeDeliberate, blamesSurroundings, time }: Exit, { p
   });
 }
 
-export function doubtfulResult({ summary, ...reason }: Doubt): CheckResult {
+function doubtfulResult({ summary, ...reason }: Doubt): CheckResult {
   return { valid: 'unknown', summary, anomalies: [], reason: { kind: 'too-little-evidence', ...reason } };
 }
 

@@ -112,11 +112,6 @@ export class LogExcuses {
     return crash.mayBeDeliberate === true && this.#upsets.explain(crash) ? 'upset' : undefined;
   }
 
-  /** See `Upsets.wasInForce`. */
-  wasUpset(departure: Departure): boolean {
-    return this.#upsets.wasInForce(departure);
-  }
-
   #ordealOf(node: string): Ordeal {
     return remembered(this.#ordeals, node, () => this.#findOrdeal(node));
   }

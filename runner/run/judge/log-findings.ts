@@ -10,7 +10,7 @@ import type { NodeLog } from '../../store/log-growth.js';
 import { NodeNames } from '../../store/node-names.js';
 import type { Plan, StoredLogPatterns } from '../../store/schema.js';
 import type { TargetTraits } from '../target-traits.js';
-import { CRASH, doubtfulResult, doubtOfHabit } from './crashes.js';
+import { CRASH } from './crashes.js';
 import { faultBefore } from './fault-before.js';
 import { isKnownIn } from './known.js';
 import { EXCUSES } from './log-excuses.js';
@@ -40,8 +40,6 @@ interface Matches {
   /** The first line of each node with each excuse. */
   readonly excusedExamples: readonly Sighting[];
   readonly excusedCount: number;
-  /** The first line that neither counts nor has an excuse. */
-  readonly doubtful: Sighting | undefined;
 }
 
 /** Whether a finding is about what a node said of itself, and not about an answer to a client. */
@@ -74,15 +72,11 @@ async function checkLogs(
   const logs = (nodeLogs?.() ?? []).toSorted((a, b) => a.path.localeCompare(b.path));
   if (logs.length === 0) return { valid: true, summary: 'nothing was searched: the run has no logs', anomalies: [] };
   const search = logSearchOf(plan, traits, patterns, history, zeroWallMs);
-  const { counted, excusedExamples, excusedCount, doubtful } = await searchLogs(logs, search, plan);
+  const { counted, excusedExamples, excusedCount } = await searchLogs(logs, search, plan);
   const aside = excusedCount === 0 ? '' : `; ${plural(excusedCount, 'matching line')} set aside`;
   const sought = patterns.found.length === 0 ? 'crashes' : plural(patterns.found.length, 'pattern');
   const searched = `${plural(logs.length, 'log')} searched for ${sought}${aside}`;
   const [first] = counted;
-  if (first === undefined && doubtful !== undefined) {
-    const { message } = findingOf(doubtful, faultBefore(doubtful, plan, history));
-    return doubtfulResult(doubtOfHabit(doubtful.node, message));
-  }
   if (first === undefined) return { valid: true, summary: searched, anomalies: excusedExamples.map(remarkOf) };
   const shown = withoutRepeats(counted, plan).slice(0, MAX_FINDINGS);
   const affected = new Set(counted.map(({ node }) => node)).size;
@@ -100,15 +94,12 @@ async function searchLogs(logs: readonly NodeLog[], search: LogSearch, plan: Pla
   const known = new Map<string, Sighting>();
   const examples = new Map<string, Sighting>();
   let excusedCount = 0;
-  let doubtful: Sighting | undefined;
   for (const log of logs) {
     const limit = counted.length + MAX_MATCHES;
     for await (const sighting of sightingsIn(log, search)) {
       if (sighting.excuse === undefined && isKnownIn(plan, quoted(sighting))) {
         const signature = signatureOf(sighting, plan);
         if (!known.has(signature) && known.size < MAX_MATCHES) known.set(signature, sighting);
-      } else if (sighting.excuse === undefined && sighting.isDoubtful) {
-        doubtful ??= sighting;
       } else if (sighting.excuse === undefined) {
         counted.push(sighting);
         if (counted.length === limit) break;
@@ -121,7 +112,7 @@ async function searchLogs(logs: readonly NodeLog[], search: LogSearch, plan: Pla
   }
   // The difference is NaN if neither line has a time.
   counted.sort((a, b) => (a.time ?? Infinity) - (b.time ?? Infinity) || 0);
-  return { counted: [...counted, ...known.values()], excusedExamples: [...examples.values()], excusedCount, doubtful };
+  return { counted: [...counted, ...known.values()], excusedExamples: [...examples.values()], excusedCount };
 }
 
 function quoted(sighting: Sighting): Pick<Anomaly, 'kind' | 'quote'> {

@@ -5,7 +5,6 @@ import { SpanIndex } from '../../../src/history/spans.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { LogTimes } from '../../analysis/log-lines.js';
-import { mayBeHabit } from '../../shared/exits.js';
 import { logMessage } from '../../shared/log-text.js';
 import type { LogSize, NodeLog } from '../../store/log-growth.js';
 import type { Plan, StoredLogPatterns } from '../../store/schema.js';
@@ -34,8 +33,6 @@ const NOWHERE: Place = { event: undefined, time: undefined };
 /** A match with its place in the run. */
 export interface Sighting extends Pick<NodeLog, 'node' | 'path'>, Omit<LogMatch, 'before' | 'after'>, Place {
   readonly excuse: Excuse | undefined;
-  /** Whether it shows a death during a fault, which may have been deliberate. */
-  readonly isDoubtful: boolean;
 }
 
 /** What the searches of all logs of a run share. */
@@ -142,9 +139,7 @@ class LogReader {
     const excuse = this.#excuseFor(text, place) ?? (isDeath ? this.#excuseForDeath(death, place) : undefined);
     const needsTimestamp = excuse === undefined && !this.#wasWatched;
     const time = needsTimestamp ? this.#timestampOf([...before.slice(-TIMESTAMP_LINES), found.text]) : place.time;
-    const isDoubtful =
-      isDeath && mayBeHabit({ how: '', line: text }) && this.#search.excuses.wasUpset({ node, time, isChild: true });
-    return { line, byte, pattern, isDeath, text, node, path, event: place.event, time, excuse, isDoubtful };
+    return { line, byte, pattern, isDeath, text, node, path, event: place.event, time, excuse };
   }
 
   /** Advances to the first noted size of the log that includes this byte. */

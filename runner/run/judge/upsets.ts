@@ -13,8 +13,6 @@ import { instancesOf, type Plan } from '../../store/schema.js';
 
 /** A program may take this long to notice a loss and to shut down, and may serve meanwhile. */
 const GRACE_NS = 5 * NS_PER_S;
-/** A program notices within this time that it was paused. */
-const WAKING_NS = 2 * NS_PER_S;
 /** The effects of an upset may last this long, as when a database replays its log, or a connection times out. */
 export const AFTERMATH_NS = 60 * NS_PER_S;
 
@@ -51,7 +49,6 @@ const LOSSES: readonly (readonly [capability: string, losses: readonly Loss[]])[
 
 export class Upsets {
   readonly #history: AnalyzedHistory;
-  readonly #faults: readonly Upset[];
   readonly #upsets: SpanIndex<Upset>;
   readonly #exits: SpanIndex<{ readonly node: string; readonly time: number }>;
   readonly #plan: Plan;
@@ -59,8 +56,7 @@ export class Upsets {
   constructor(plan: Plan, history: AnalyzedHistory) {
     const { nemesisTraits } = plan;
     const faults = history.faults.filter(({ nemesis }) => nemesisTraits?.[nemesis]?.hitsClients !== true);
-    this.#faults = faults.map((fault) => upsetOf(fault, plan, history));
-    const upsets = [...this.#faults, ...besidesFaults(history)];
+    const upsets = [...faults.map((fault) => upsetOf(fault, plan, history)), ...besidesFaults(history)];
     const exits = history.notes.flatMap((op) => {
       const note = exitNote(op);
       return note === undefined || note.child !== undefined ? [] : { node: note.node, time: op.time };
@@ -69,18 +65,6 @@ export class Upsets {
     this.#history = history;
     this.#upsets = new SpanIndex(upsets, ({ from, to }) => [from, to + AFTERMATH_NS]);
     this.#exits = new SpanIndex(exits, ({ time }) => [time, time]);
-  }
-
-  /** Whether a fault was taking something from the node when it exited. The node's words play no part in this. */
-  wasInForce({ node, time = 0, isChild }: Departure): boolean {
-    const hasPeers = this.#plan.nodes > 1 || isChild === true;
-    return this.#faults.some(({ from, to, only, isStop, takes }) => {
-      const isOwn = only?.includes(node);
-      // A pause shows only after its end.
-      if (takes?.includes('time') === true && isOwn !== false) return from <= time && time <= to + WAKING_NS;
-      // A program that was stopped itself has its files to recover, and their state is no excuse.
-      return hasPeers && !(isStop === true && isOwn === true) && from <= time && time <= to;
-    });
   }
 
   explain(departure: Departure): boolean {
