@@ -24,6 +24,7 @@ import { Connections } from './requests/http.js';
 import { Identity } from './requests/identity.js';
 import { outcomeOf } from './requests/outcome.js';
 import { isHeldKey, isSerialKey, LOGIN, SESSION_LOST, testOf } from './round.js';
+import { repeatedWhileWrong } from './repeated-read.js';
 import { Routes } from './requests/routes.js';
 import { withCalls } from './proof/steps.js';
 import { LONGEST_REQUEST_MS, Survey } from './play/survey.js';
@@ -154,7 +155,7 @@ export class Session {
     const perform = (trustsSession = false): Promise<Performed> =>
       this.#perform(test, subject, call, { ...place, trustsSession });
     if (f === READ && this.isOnTrial) return (await this.#readOnTrial(perform, place)).outcome;
-    if (f === READ) return await this.#read(perform, test, key, place);
+    if (f === READ) return await this.#readUntorn(perform, test, key, place);
     const logins = this.#logins;
     const performed = await perform();
     const { outcome } = performed;
@@ -175,6 +176,12 @@ export class Session {
     for (const entry of learned) this.#usual.delete(entry);
     await this.logIn(node, signal);
     return await perform();
+  }
+
+  #readUntorn(perform: Performer, test: Test, key: Key, place: Place): Promise<Outcome> {
+    const { clock, operationsOn } = this.run;
+    const setting = { test, roundNow: () => operationsOn?.(key) ?? [], clock, limitMs: this.limits.callMs };
+    return repeatedWhileWrong(() => this.#read(perform, test, key, place), setting);
   }
 
   /** Repeats a read after a new login if it is denied. No rule sees a denial that may be about the session. */

@@ -15,11 +15,12 @@ const DENIALS = [401, 403];
 /** The round without the reads of several requests that an action may have come between. */
 export function withoutTornReads(round: readonly Operation[]): readonly Operation[] {
   const isTorn = (read: Operation): boolean => upTo(read, round).some((call) => isAction(call) && meets(call, read));
-  return round.filter((call) => call.invoke.f !== READ || !hasSeveralParts(call) || !isTorn(call));
+  return round.filter((call) => call.invoke.f !== READ || !hasSeveralParts(requestsOf(call)) || !isTorn(call));
 }
 
-function hasSeveralParts(read: Operation): boolean {
-  return requestsOf(read).filter(({ status = 0 }) => !DENIALS.includes(status)).length > 1;
+/** Takes the requests of a read. */
+export function hasSeveralParts(requests: readonly RecordedRequest[]): boolean {
+  return requests.filter(({ status = 0 }) => !DENIALS.includes(status)).length > 1;
 }
 
 /** The action must have begun before the read ended. */

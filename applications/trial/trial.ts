@@ -3,7 +3,7 @@ import { formatDuration } from '../../runner/index.js';
 import { clientNodes, labelOf, type Node } from '../../src/control/cluster.js';
 import { isAddressedByUser, ownershipOf } from '../../src/control/ownership.js';
 import { isUsageError } from '../../src/errors.js';
-import type { Operation } from '../../src/history/op.js';
+import type { Op, Operation } from '../../src/history/op.js';
 import type { RecordedRequest } from '../../src/history/requests.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../src/plugin/client.js';
@@ -18,6 +18,7 @@ import { NO_RESPONSE } from '../requests/exchange.js';
 import { failureIn, unsettledIn } from '../judge/failure.js';
 import { functionsOf, isCompared, READ, SETUP, type Test } from '../file.js';
 import { hasWorked, isAction, isAnswered, keyOf, statusOf } from '../round.js';
+import { repeatedWhileWrong } from '../repeated-read.js';
 import { drawScript } from '../play/script.js';
 import { numbered } from '../serial/scenarios.js';
 import { ServerLogs } from './server-logs.js';
@@ -197,7 +198,16 @@ class Trial {
 
   /** Makes a call that must be answered, unless the test has said that an action or a read may be refused. */
   async #call(client: Client, test: Test, call: Call, earlier: readonly Operation[]): Promise<Operation> {
-    const made = await this.#record(call, () => client.invoke(call, this.#deadline));
+    const made = await this.#record(call, (invoke) => {
+      const perform = (): Promise<Outcome> => client.invoke(call, this.#deadline);
+      const setting = {
+        test,
+        roundNow: () => [...earlier, { invoke }],
+        clock: this.session.run.clock,
+        limitMs: CALL_MS,
+      };
+      return call.f === READ ? repeatedWhileWrong(perform, setting) : perform();
+    });
     const status = statusOf(made);
     const { type, error } = made.completion ?? {};
     const wasRefused = type === 'fail' && call.f !== SETUP && error?.code !== NO_RESPONSE && (status ?? 0) < 500;
@@ -244,10 +254,10 @@ class Trial {
     }
   }
 
-  async #record(call: Call, perform: () => Promise<Outcome>): Promise<Operation> {
+  async #record(call: Call, perform: (invoke: Op) => Promise<Outcome>): Promise<Operation> {
     const event = () => ({ ...call, index: this.#events++, time: this.session.run.clock.now(), process: 0 });
     const invoke = { ...event(), type: 'invoke' as const };
-    const outcome = await perform();
+    const outcome = await perform(invoke);
     this.requests.push(...(outcome.requests ?? []));
     this.signal.throwIfAborted();
     return { invoke, completion: { ...event(), ...outcome } };

@@ -8,7 +8,7 @@ import type { Tier, TierDraft } from '../control/tiers.js';
 import type { ReadOnlyOperations } from '../history/changes.js';
 import type { TraitsByNemesis } from '../history/harm.js';
 import type { SteppingPlan } from '../history/holds.js';
-import type { Key } from '../history/op.js';
+import type { Key, Operation } from '../history/op.js';
 import type { Scope, ScopedFault } from '../history/scope.js';
 import type { LimitsNote } from '../history/notes.js';
 import type { Random } from '../random/random.js';
@@ -523,6 +523,8 @@ export interface Run<Options = unknown> {
   readonly disruptions?: () => Disruptions;
   /** For a nemesis that is about to fail the writes under way: asks the workload not to overwrite the keys in use. */
   readonly keepWrites?: () => void;
+  /** For the client of a workload that has `step` or `confirm`: returns the operations on a key so far. */
+  readonly operationsOn?: (key: Key) => readonly Operation[];
   /** Tells the user what the start is waiting for. The text completes "waiting for", and must contain no password. */
   readonly waiting?: (what: string) => void;
 }

@@ -4,6 +4,7 @@ import type { Generator } from '../../../src/generator/index.js';
 import { isFaultEvent } from '../../../src/history/faults.js';
 import { LIMITS, NEWS, PROGRESS, SHORTAGE, type LimitsNote, type Phase } from '../../../src/history/notes.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
+import { paired } from '../../../src/history/pairing.js';
 import { extraCallMs } from '../../../src/plugin/call-patience.js';
 import { interceptorOf } from '../../../src/plugin/call-interceptor.js';
 import { PATIENCE_MS, restoringMs, slowStartMs, type LimitedSystem } from '../../../src/plugin/limits.js';
@@ -114,7 +115,10 @@ export class Recording {
     // An adapter may have a member of its own that is called `shardOf`.
     this.#shardNotes = new ShardNotes(parts.traits.hasReadSettings ? run.system : {}, this.recorder);
     // Plug-ins use the run as a key, so the nemeses must not get a copy.
-    Object.assign(run, { keepWrites: () => this.#disruptions?.keepWrites() } satisfies Partial<Run>);
+    Object.assign(run, {
+      keepWrites: () => this.#disruptions?.keepWrites(),
+      operationsOn: (key) => paired([...this.log.eventsOn([key])]),
+    } satisfies Partial<Run>);
     this.nemeses = new Map(parts.nemeses.map((nemesis) => [nemesis.name, nemesis.create(run)]));
   }
 
