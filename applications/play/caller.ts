@@ -12,11 +12,16 @@ export class Caller {
   /** The rounds in which it has made calls. Their user may clear them. */
   readonly called = new Set<string>();
   #freeNs = 0;
+  #openCalls = 0;
 
   constructor(
     readonly run: Run,
     readonly director: Director,
   ) {}
+
+  get isCalling(): boolean {
+    return this.#openCalls > 0;
+  }
 
   sleep(ms: number): Promise<void> {
     return this.run.clock.sleep(Math.max(0, ms), this.director.signal);
@@ -44,6 +49,7 @@ export class Caller {
 
   call(client: number, key: string, call: PlannedCall & { readonly pauseMs?: number }): Promise<Operation> {
     this.called.add(key);
-    return this.director.call(client, { ...call, key });
+    this.#openCalls++;
+    return this.director.call(client, { ...call, key }).finally(() => this.#openCalls--);
   }
 }

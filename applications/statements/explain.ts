@@ -12,6 +12,7 @@ import { withRivals } from './patterns/rivals.js';
 import { areApart, mayMeet } from './patterns/rows.js';
 import { staleRead } from './patterns/stale-read.js';
 import {
+  callOf,
   isBesideJobs,
   isChange,
   nameOf,
@@ -44,10 +45,15 @@ const PATTERNS_OF_CUTS: readonly Pattern[] = [repeatedWrite, unsentWrite, undone
 /** `calls` are those of the round. */
 export function explain(trace: Trace, calls: readonly Operation[]): Explained {
   const timeline = new Timeline(trace, calls.some(hasErred));
-  const { core, story, cure } = withRivals(accountOf(timeline), timeline);
+  const account = withRivals(accountOf(timeline), timeline);
+  const isDoubtful = account.core.some((one) => one?.mayBeOfJob === true);
+  const { core, story, cure } = isDoubtful ? plainAccount(timeline) : account;
   const kept = new Set(byImportance(timeline, core).slice(0, MOST_STATEMENTS));
   const statements = relettered(trace.statements.filter((one) => kept.has(one)));
-  return { ...trace, statements, story, ...defined({ cure }) };
+  const doubted = (isDoubtful ? account.core : statements).find((one) => one?.mayBeOfJob === true);
+  const doubt = doubted && `${callOf(doubted)}'s ${nameOf(doubted)} may be that of a background job`;
+  const sequel = doubt === undefined ? '' : ` ${doubt}${isDoubtful ? ', so the cause is open' : ''}.`;
+  return { ...trace, statements, story: story + sequel, ...defined({ cure }) };
 }
 
 function hasErred(call: Operation): boolean {

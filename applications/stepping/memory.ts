@@ -10,6 +10,8 @@ export class Memory {
   readonly idleShapes = new Set<string>();
   /** The tables that each of those changes. */
   readonly idleWrites = new Map<string, readonly string[]>();
+  /** The same for all times between two calls, and not only for those in which stepping has waited for jobs. */
+  readonly jobShapes = new Set<string>();
   readonly lockScripts = new LockScripts();
   readonly profiles = new Map<string, Profile>();
   /** The statements of the last call of each serial order. */

@@ -305,6 +305,27 @@ describe('the statements of jobs', () => {
     expect(held.map(linesOf)).toEqual([LOST_UPDATE]);
   });
 
+  it('leave the cause open if one that looks like that of a call arrives in its turn', async () => {
+    const world = new World();
+    let openCalls = 0;
+    const add = async (counter: Counter) => {
+      // The job comes just when the second call runs.
+      if (++openCalls > 1) void world.sql(UPDATE);
+      await readThenWrite(world)(counter).finally(() => openCalls--);
+    };
+    const { held } = await world.step(counting(world, add));
+    const { story, cure } = explain(held[0]!.trace!, []);
+    expect(story).toContain("B's UPDATE of counters may be that of a background job, so the cause is open.");
+    expect(cure).toBeUndefined();
+  });
+
+  it('leave the cause alone if the calls send no more than in their serial orders', async () => {
+    const world = new World();
+    for (let worker = 0; worker < 4; worker++) world.keepDoing(() => readThenWrite(world)({}));
+    const { held } = await world.step(counting(world, readThenWrite(world)));
+    expect(explain(held[0]!.trace!, []).cure).toBeDefined();
+  });
+
   it('go on if a call needs what a frozen job has', async () => {
     const world = new World();
     const pool = new Lock();

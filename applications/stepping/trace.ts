@@ -39,6 +39,7 @@ export function traceOf(interrupted: Interrupted): Trace {
   const sentBy = (role: Role): readonly Sent[] => own.filter((one) => senderOf(one) === role);
   const difference = orders && differenceOf({ first: sentBy('first'), second: sentBy('second') }, orders);
   const fates = new Fates([...scene.all], hold.kind === 'cut' ? scene.found : undefined);
+  const doubtful = new Set(ROLES.flatMap((role) => mayBeOfJobs(role, sentBy(role), fates, interrupted)));
   const shown = new Shown(round.flatMap(valuesOf));
   const traced = (sent: Sent, by: Traced['by'], mark?: Traced['mark']): Traced => {
     const counterpart = difference?.counterparts.get(sent);
@@ -46,6 +47,7 @@ export function traceOf(interrupted: Interrupted): Trace {
       ...plain(sent, by, shown, mark),
       ...(fates.aborts.has(sent) && { isAbort: true }),
       ...(fates.undone.has(sent) && { isUndone: true }),
+      ...(doubtful.has(sent) && { mayBeOfJob: true }),
       ...(counterpart && { serial: shown.of(sent.statement, counterpart.reply).result ?? '' }),
     };
   };
@@ -102,6 +104,37 @@ function withoutJobs({ scene, memory: { ownership, idleShapes } }: Interrupted):
     !idleShapes.has(reading.shape) && reading.tables.some((table) => tables.has(table));
   const transactions = new Set([...usual, ...all.filter(isNear)].map((sent) => sent.opener ?? sent));
   return all.filter((sent) => transactions.has(sent.opener ?? sent));
+}
+
+/**
+ * A job may send the same statement as a call, and in the turn of that call. So if a call has more statements of a
+ * shape than its serial orders account for, any of them may be a job's. The held one is not, because it has delayed the
+ * call, and neither is the rest of its transaction.
+ */
+function mayBeOfJobs(role: Role, own: readonly Sent[], fates: Fates, interrupted: Interrupted): readonly Sent[] {
+  const { hold, scene, profile, secondProfile, orders, memory, round } = interrupted;
+  const alone = (role === 'first' ? profile : secondProfile)?.sent ?? [];
+  const serial = orders === undefined ? [alone] : [orders[role].alone, orders[role].after];
+  // A client that repeats its request has the call made twice.
+  const calls = 1 + round.flatMap(requestsOf).filter(({ isRepeat }) => isRepeat).length;
+  const isEffective = (sent: Sent): boolean =>
+    sent.reading.writes.length > 0 &&
+    sent.reply?.error === undefined &&
+    sent.reply?.rows !== 0 &&
+    !fates.undone.has(sent);
+  const isInDoubt = (shape: string, alike: readonly Sent[]): boolean => {
+    const counts = serial.map((sent) => calls * sent.filter(({ reading }) => reading.shape === shape).length);
+    const effective = alike.filter(isEffective).length;
+    // If some order skips a write, the call may have skipped it here too.
+    if (memory.jobShapes.has(shape)) return alike.length > Math.max(...counts) || effective > Math.min(...counts);
+    // A call may try a statement again, but not a write that it knows to have worked.
+    return hold.kind === 'hold' && effective > Math.max(1, ...counts);
+  };
+  const onData = own.filter(({ reading }) => reading.tables.length > 0 && reading.verb !== 'commit');
+  const byShape = [...Map.groupBy(onData, ({ reading }) => reading.shape)];
+  const held = scene.found?.opener ?? scene.found;
+  const inDoubt = byShape.flatMap(([shape, alike]) => (isInDoubt(shape, alike) ? alike : []));
+  return inDoubt.filter((sent) => (sent.opener ?? sent) !== held);
 }
 
 /**

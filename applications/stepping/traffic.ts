@@ -48,7 +48,7 @@ export class Traffic implements StatementGate {
   /** It adds to `memory` what it sees while no call is running. */
   constructor(
     private readonly caller: Caller,
-    private readonly memory: Pick<Memory, 'idleShapes' | 'idleWrites' | 'lockScripts'>,
+    private readonly memory: Pick<Memory, 'idleShapes' | 'idleWrites' | 'jobShapes' | 'lockScripts'>,
   ) {}
 
   /** Waits for the jobs to end. Those of a backlog are frozen instead, by holding their replies, until `end`. */
@@ -117,6 +117,7 @@ export class Traffic implements StatementGate {
     this.count++;
     const sentNs = this.caller.run.clock.now();
     if (this.#isIdle) this.#learnJob(reading);
+    if (!this.caller.isCalling) this.memory.jobShapes.add(reading.shape);
     const sent: Sent = { statement, reading, sentNs, ...(transaction && { opener: transaction.opener }) };
     this.#unanswered.set(statement.id, sent);
     await this.#scene?.onSent(sent);

@@ -59,6 +59,8 @@ const tracedSchema = z.object({
   isAbort: z.literal(true).exactOptional(),
   /** Set on a write whose transaction has ended without a commit. */
   isUndone: z.literal(true).exactOptional(),
+  /** Set if it counts as a statement of a call, although a background job may have sent it. */
+  mayBeOfJob: z.literal(true).exactOptional(),
   /** Set if its result or its fate is another in serial order. Then this is its result there, if it has one. */
   serial: z.string().exactOptional(),
   /**
