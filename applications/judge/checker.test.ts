@@ -29,8 +29,9 @@ function eventsOf([f, value, from, to, outcome = null, round = 1]: Call, process
   const type = outcome === 'info' || outcome === 'fail' ? outcome : 'ok';
   const marks = outcome === 'unclear' && ({ mayBeRefusal: true, effect: 'unclear' } as const);
   const novelty = String(outcome).startsWith('busy') && { novelty: [[1, hashString(String(outcome))] as const] };
+  const errors = outcome === 'errors' && ({ hasErrors: true } as const);
   const status = typeof outcome === 'number' && outcome >= 400 ? outcome : 200;
-  const requests = [{ method: 'POST', path: '/', node: 'n1', status, ...marks, ...novelty }];
+  const requests = [{ method: 'POST', path: '/', node: 'n1', status, ...marks, ...novelty, ...errors }];
   return [
     { ...call, type: 'invoke', value, time: from * NS_PER_S },
     { ...call, type, value: type === 'ok' ? outcome : value, time: to * NS_PER_S, requests },
@@ -119,7 +120,12 @@ describe('a model that gives answers', () => {
     await expect(judged({ model }, race('busy', 1))).rejects.toThrow('200 "busy"');
   });
 
+  it("asks the same about GraphQL's errors, although the trial has seen them", async () => {
+    await expect(judged({ model }, race('errors', 1))).rejects.toThrow('an answer that reports an error');
+  });
+
   it.each<[string, readonly Call[], string, number?]>([
+    ["GraphQL's errors of a call that has counted twice", race('errors', 3), 'invalid'],
     ['an unfamiliar answer of a call that has counted', race('busy', 2), 'invalid'],
     ['a wrong count', race(1, 1), 'invalid'],
     ['a conflict with another call', race(409, 1), 'valid'],

@@ -6,7 +6,7 @@ import type { CheckContext, Checker, CheckResult } from '../../src/plugin/checke
 import { failureIn, unreadable, unsettledIn, type Failure } from './failure.js';
 import { isCompared, READ, type AppFile, type Test } from '../file.js';
 import { courseOfFirstPass, firstPassIn } from './first-pass.js';
-import { adviceAbout, gapAboutMachine, gapIn, warningAboutUnclear, warningsAbout } from './gaps.js';
+import { gapAboutMachine, gapIn, warningAboutUnclear, warningsAbout } from './gaps.js';
 import { NovelAnswers } from './novel-answers.js';
 import { SecretNeeded } from './originals.js';
 import { endOf, isHeldKey, isLost, isSerialKey, readsOf } from '../round.js';
@@ -153,7 +153,7 @@ function judgeBeyondDoubt(test: Test, rounds: Rounds, course: Course): Judged {
   const [round = []] = rounds.withKeys([...doubted]);
   const question = answers.questionAbout(round);
   const gap = {
-    text: 'it fails only if an unfamiliar answer is a success',
+    text: 'it fails only if a doubtful answer is a success',
     advice: 'Export outcome to say what it means.',
   };
   return { result: { ...judged.result, verdict: 'unknown', ...gap }, question };
@@ -191,14 +191,13 @@ function judgeTest(test: Test, rounds: Rounds, course: Course): Judged {
     ...defined({ warning: warnings.join('; ') || undefined, compared: serial?.compared, stepped }),
   };
   if (failure !== undefined) {
-    const advice = [adviceAbout(failure), serial?.advice].filter(Boolean).join(' ') || undefined;
     const others = otherStates.length === 0 ? undefined : otherStates.map((other) => proofOf(other, tracer));
     const standstill = failure.broken === 'eventually' ? standstillIn(unsettled, rounds, course) : undefined;
     const result: TestResult = {
       ...common,
       verdict: 'invalid',
       ...proofOf(failure, tracer),
-      ...defined({ advice, others, standstill }),
+      ...defined({ advice: serial?.advice, others, standstill }),
     };
     return { result, failures: [failure, ...otherStates], failed: failedKeys };
   }

@@ -6,7 +6,6 @@ import { functionsOf, hasRules, isCompared, SETUP, type Test } from '../file.js'
 import {
   endOf,
   hasLostSession,
-  hasSucceeded,
   hasWorked,
   isAction,
   isAnswered,
@@ -44,9 +43,6 @@ const SETUP_ADVICE =
 const SESSION_ADVICE =
   'Keep sessions in a store that survives the faults, or name the service that has them in neverKill. ' +
   'If that status is an answer, name it in answeredBy.';
-const DOUBTFUL_SUCCESS = 'A response counted as a success because of its status, but its body may be a refusal.';
-const ERRORS_AS_ANSWER = "A response with GraphQL's errors counted as a success, but may be a refusal.";
-const IF_REFUSAL = "If so, export outcome and return 'refused' for it.";
 
 export function gapIn(test: Test, rounds: Rounds, doubts: Doubts): Gap | undefined {
   const { firstFault, stepping } = doubts.course;
@@ -145,13 +141,6 @@ function mayBeAboutData(call: Operation): boolean {
   const { status = 0, remark = '' } = requestsOf(call).at(-1) ?? {};
   const isRedirect = status >= 300 && status < 400;
   return hasLostSession(call) && (status === 403 || (isRedirect && !LOGIN_PAGE.test(remark)));
-}
-
-/** A success that was really a refusal would explain why its effect is missing. */
-export function adviceAbout({ calls }: Failure): string | undefined {
-  const requests = calls.filter(isAction).filter(hasSucceeded).flatMap(requestsOf);
-  if (requests.some(({ mayBeRefusal }) => mayBeRefusal)) return `${DOUBTFUL_SUCCESS} ${IF_REFUSAL}`;
-  return requests.some(({ hasErrors }) => hasErrors) ? `${ERRORS_AS_ANSWER} ${IF_REFUSAL}` : undefined;
 }
 
 /** `failure` is the one that the test's result shows, if any. */

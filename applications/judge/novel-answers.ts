@@ -1,12 +1,14 @@
 /**
  * An application may refuse a call with the status of a success. The only sign of that is an answer unlike those of the
- * trial. So a round with such an answer has failed only if it also fails when that call's outcome is unknown.
+ * trial, or one that reports an error. So a round with such an answer has failed only if it also fails when that call's
+ * outcome is unknown.
  */
 import type { Key, Operation } from '../../src/history/op.js';
+import type { RecordedRequest } from '../../src/history/requests.js';
 import { mistake } from '../../targets/client-file/mistake.js';
 import { isCompared, type Test } from '../file.js';
 import { withCalls } from '../proof/steps.js';
-import { asDoubted, hasSucceeded, isAction, isSerialKey, isUnclear, requestsOf } from '../round.js';
+import { asDoubted, hasSucceeded, isAction, isSerialKey, isUnclear, isWrite, requestsOf } from '../round.js';
 import { keyOfRound, type Rounds } from '../rounds.js';
 
 /** A field that takes more new values than this in one run is data, and no code for a refusal. */
@@ -39,7 +41,7 @@ export class NovelAnswers {
       (this.#values.get(field)?.size ?? 0) <= MAX_CODES && !this.#serial.has(`${field} ${value}`);
     // Only a model holds a call to an answer that is unclear anyway.
     if (isUnclear(call)) return this.test.model !== undefined && differencesIn(call).length > 0;
-    return hasSucceeded(call) && differencesIn(call).some(isCode);
+    return hasSucceeded(call) && (this.#reportsError(call) || differencesIn(call).some(isCode));
   }
 
   /** The rounds, with the outcome of each novel answer unknown in those that have these keys. */
@@ -55,13 +57,20 @@ export class NovelAnswers {
     const [refusal, success] = novel.every(isAction)
       ? ["'refused' for that answer if it is a refusal", 'it is a success']
       : ["'unknown' for that answer if it is a refusal", 'it shows the state'];
+    const answer = novel.some((call) => this.#reportsError(call)) ? 'that reports an error' : 'unlike any in the trial';
     return mistake(
       withCalls(
-        `${this.test.name}: a call got an answer unlike any in the trial, and the test fails only if that is a success`,
+        `${this.test.name}: a call got an answer ${answer}, and the test fails only if that is a success`,
         novel,
       ),
       `Export outcome, and return ${refusal}, or 'ok' if ${success}. docs/guide/requests.md shows how.`,
     );
+  }
+
+  /** A test without rules knows from its serial orders what such an answer means. */
+  #reportsError(call: Operation): boolean {
+    const isDoubtful = ({ hasErrors, mayBeRefusal }: RecordedRequest): boolean => (hasErrors ?? mayBeRefusal) === true;
+    return !isCompared(this.test) && isAction(call) && requestsOf(call).filter(isWrite).some(isDoubtful);
   }
 }
 
