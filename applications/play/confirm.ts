@@ -141,7 +141,8 @@ export class Confirmation {
     const hasTime = this.#caller.run.clock.now() < this.#unplayedEndNs;
     const open = hasTime ? comparison.open : [];
     const unplayed = distinct(likeliestFirst(open).flatMap((fit) => comparison.unplayedOf(fit))).filter(isPlayable);
-    const waiting = lagging.map(({ round }) => round).filter(isReadable);
+    const awaited = findings.some((finding) => finding.isAtomic) ? [] : comparison.jobs.awaited;
+    const waiting = [...lagging, ...awaited].map(({ round }) => round).filter(isReadable);
     if (suspects.length + unplayed.length + waiting.length === 0) return undefined;
     const shown = findings.map((finding) => finding.shown);
     // One of its references shows whether shared data or a clock has moved on since they were read.

@@ -12,6 +12,7 @@ import { Ages } from './ages.js';
 import { fitOf, type Fit, type Misfit } from './fit.js';
 import { laggardsIn } from './lag.js';
 import { isInDoubt, nameOf, orderedCallsOf, type Sequence } from './orders.js';
+import { PromisedJobs } from './promised-jobs.js';
 import { changedNsOf, isAfterLoad, lateReadsOf, referenceIn, References, type Reference } from './references.js';
 import { ordersNameOf, Repeats } from './repeats.js';
 
@@ -29,6 +30,7 @@ export interface Finding {
 export class Comparison {
   readonly references: References;
   readonly ages: Ages;
+  readonly jobs: PromisedJobs;
   /** The references that wait for a job, and may be read again. */
   readonly lagging: readonly Reference[];
   /** The rounds that lack an order. */
@@ -60,6 +62,7 @@ export class Comparison {
     const laggards = laggardsIn(serial, test, course);
     const settled = serial.filter((reference) => !laggards.has(reference));
     this.references = new References(test, settled);
+    this.jobs = new PromisedJobs(serial, this.references, course);
     this.lagging = [...laggards].filter(({ isUntouched }) => isUntouched);
     // A fault may have damaged a reference after its read, so that is judged like any other round.
     this.#models = new Set(serial.filter(({ isUntouched }) => isUntouched).map(({ round }) => keyOfRound(round)));

@@ -44,6 +44,17 @@ function lastRaceBefore(event: number, rounds: Rounds): readonly Operation[] | u
   return last?.round;
 }
 
+/** A replay of some holds does not wait for jobs. */
+export function gapAboutUnseenJobs({ jobs: { unseen }, course }: Comparison): Gap | undefined {
+  if (unseen.length === 0 || course.stepping.isAll) return undefined;
+  return {
+    text: `${andList(unseen, MAX_ACTIONS)} got status 202, but no read saw a job being done, so all may have been lost`,
+    advice:
+      'Check that the worker is running, and that read returns what it changes. If it is slow, raise settleMs. ' +
+      'To demand the job, write eventually. If there is none to wait for, add { answeredBy: 202 } to the request.',
+  };
+}
+
 /** Why the comparison would have passed whatever the application did. */
 export function blindnessOf(comparison: Comparison): Gap | undefined {
   const { test, references } = comparison;

@@ -13,13 +13,15 @@ import { disturbedIn, type Finding } from '../../serial/comparison.js';
 import { columnsOf } from '../../serial/fields.js';
 import type { Misfit } from '../../serial/fit.js';
 import { orderedCallsOf } from '../../serial/orders.js';
-import type { References } from '../../serial/references.js';
+import { earlierReadsOf, type References } from '../../serial/references.js';
 import { isList, isWhole } from '../../serial/variation.js';
 
 /** Whether calls at once have only added something to fields that are the same after all serial calls. */
 export function mayBeRecord({ shown, misfits }: Finding, references: References): boolean {
   if (racesIn(shown.round).length === 0) return false;
-  const states = [...new Set(references.all.map(({ read }) => references.maskOf(read)))].map(columnsOf);
+  // A field that a job changes is no record, although it ends the same in all serial rounds.
+  const reads = references.all.flatMap((reference) => [...earlierReadsOf(reference), reference.read]);
+  const states = [...new Set(reads.map((read) => references.maskOf(read)))].map(columnsOf);
   // If no action changes anything, such a field is all that the test is about.
   return states.length > 1 && misfits.every((misfit) => hasOnlyAdded(misfit, references, states));
 }

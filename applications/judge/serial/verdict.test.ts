@@ -279,6 +279,17 @@ describe('a field that no serial order changes', () => {
     expect((await judgedWith(usual, odd, 1)).verdict).toBe('invalid');
   });
 
+  it('fails if it has the value that a job changes in all serial rounds', async () => {
+    const withJob = (round: Round): Round => ({
+      ...round,
+      states: [false, true].map((isDone) => ({ ...(round.states[0] as object), isDone })),
+    });
+    const references = COUNTER.map((round) =>
+      round.calls === '' ? { ...round, states: [count(0, { isDone: true })] } : withJob(round),
+    );
+    expect((await judged(references, [race('a1|a1', count(2, { isDone: false }))])).verdict).toBe('invalid');
+  });
+
   it.each([
     [100, 90],
     ['title', null],
@@ -318,13 +329,20 @@ describe('values that vary', () => {
     return judged(references, suspects, setting);
   }
 
-  it('must be distinct if they are in every serial round', async () => {
-    expect(await judgedWith(numbers, [7, 7])).toMatchObject({
+  it('must be distinct if they are the ids of items', async () => {
+    expect(await judgedWith(numbers, [7, 7], { field: 'id' })).toMatchObject({
       verdict: 'invalid',
       broken: 'serial',
-      text: 'two calls of a at once left a state that no serial order gives ([].number)',
-      states: { columns: [{ name: '[].number', cells: ['7, 7 (equal)', '1000, 1001 (distinct)'] }] },
+      text: 'two calls of a at once left a state that no serial order gives ([].id)',
+      states: { columns: [{ name: '[].id', cells: ['7, 7 (equal)', '1000, 1001 (distinct)'] }] },
       compared: { varying: [] },
+    });
+  });
+
+  it('lead to a question if other ones are equal only after calls at once', async () => {
+    await expect(judgedWith(numbers, [7, 7])).rejects.toMatchObject({
+      message: expect.stringContaining('two calls of a at once left equal values in [].number') as string,
+      hint: expect.stringContaining('ignore: ["[].number"]') as string,
     });
     expect(await judgedWith(numbers, [8, 7])).toMatchObject({ verdict: 'valid', compared: { varying: ['[].number'] } });
     expect((await judgedWith(numbers, [7, 7], { ignore: ['[].number'] })).verdict).toBe('valid');
@@ -339,7 +357,7 @@ describe('values that vary', () => {
   it('are compared although the race has given one value to serial rounds that overlap', async () => {
     const change = (round: Round, i: number): Round =>
       i === 1 ? { ...round, atS: startS(0), states: [[{ number: 1000 }, { number: 1003 }]] } : round;
-    expect((await judgedWith(numbers, [7, 7], { change })).verdict).toBe('invalid');
+    await expect(judgedWith(numbers, [7, 7], { change })).rejects.toThrow('left equal values');
   });
 
   it.each<[string, Case]>([
@@ -373,6 +391,41 @@ describe('values that vary', () => {
   ])('may be equal if %s', async (_, draw, options = {}) => {
     const [value] = draw(49, 1);
     expect((await judgedWith(draw, [value, value], options)).verdict).toBe('valid');
+  });
+});
+
+describe('a number that each round counts for itself', () => {
+  const listOf = (...values: readonly number[]) => values.map((number) => ({ number }));
+  const start = [...serial('', [], 2), ...serial('a1', listOf(1), 2)];
+  const races = (...values: readonly number[]) => Array.from({ length: 10 }, () => race('a1|a1', listOf(...values)));
+
+  it('leads to a question if calls at once share it', async () => {
+    await expect(judged([...start, ...serial('a1 a1', listOf(1, 2))], races(1, 1))).rejects.toThrow(
+      'left equal values',
+    );
+  });
+
+  it.each([
+    ['an item is lost', 'a1 a1', [1, 2], [1]],
+    ['an item is doubled', 'a1 a1', [1], [1, 1]],
+    ['each serial order refuses one call', 'a1 a1=409', [1, 2], [1, 1]],
+  ])('fails if %s', async (_, calls, inTurn, atOnce) => {
+    expect((await judged([...start, ...serial(calls, listOf(...inTurn))], races(...atOnce))).verdict).toBe('invalid');
+  });
+});
+
+describe('a job that status 202 promises', () => {
+  const promising = (states: (n: number) => readonly unknown[]): Round[] => [
+    ...serial('', count(0), 2),
+    ...serial('a1=202', null, 2, { states: states(1) }),
+    ...serial('a1=202 a1=202', null, 2, { states: states(2) }),
+  ];
+
+  it.each<[string, (n: number) => readonly unknown[], string]>([
+    ['no read sees it being done', (n) => [count(n)], 'unknown'],
+    ['it is done between two reads', (n) => [count(0), count(n)], 'valid'],
+  ])('if %s', async (_, states, verdict) => {
+    expect((await judged(promising(states), [race('a1=202|a1=202', count(2))])).verdict).toBe(verdict);
   });
 });
 

@@ -2,23 +2,29 @@
 import { defined, plural, showCount, type TestResult } from '../../../runner/index.js';
 import type { Test } from '../../file.js';
 import type { Rounds } from '../../rounds.js';
-import { Comparison } from '../../serial/comparison.js';
+import { Comparison, type Finding } from '../../serial/comparison.js';
 import { nameOfScenario, scenarioIn, scenariosOf } from '../../serial/scenarios.js';
 import { Traits } from '../../serial/traits.js';
 import { labelOf } from '../../serial/variation.js';
 import { explain } from '../../statements/explain.js';
 import type { Gap } from '../gaps.js';
 import type { Course } from '../unreadable.js';
-import { blindnessOf, doubtAbout, outageIn, warningsAboutComparison } from './gaps.js';
+import { isClientRace, questionAboutClientRace, wordsOfClientRace } from './client-races.js';
+import { blindnessOf, doubtAbout, gapAboutUnseenJobs, outageIn, warningsAboutComparison } from './gaps.js';
 import { mayBeRecord, questionAboutRecords } from './records.js';
+import { mayBeBatch, questionAboutBatch, wordsOfBatch } from './shared-values.js';
 import { adviceAboutStates, wrongStateOf, type WrongState } from './wrong-state.js';
 
 type Compared = NonNullable<TestResult['compared']>;
 
-const ABOUT_RECORDS: Gap = {
-  text: 'calls at once changed a field that no serial order changes, which may be intended',
-  advice: 'Name that field in ignore, or write a rule about it.',
-};
+const ABOUT_DOUBTS = 'If that is intended, name the field in ignore. Otherwise write a rule about it.';
+
+/** A finding that is a bug in some applications, and intended in others. */
+interface Doubt {
+  /** Completes "stock: ". */
+  readonly text: string;
+  readonly question: Error;
+}
 
 export interface SerialVerdict {
   readonly failures: readonly WrongState[];
@@ -33,28 +39,49 @@ export interface SerialVerdict {
 
 export function serialVerdict(test: Test, rounds: Rounds, course: Course): SerialVerdict {
   const comparison = new Comparison(test, rounds, course);
-  const { references } = comparison;
   const atomic = comparison.findings.filter(({ isAtomic }) => isAtomic);
-  const findings = atomic.filter((finding) => !mayBeRecord(finding, references));
+  const doubted = new Map(atomic.map((finding) => [finding, doubtIn(finding, atomic, comparison)]));
+  const findings = atomic.filter((finding) => doubted.get(finding) === undefined);
+  const doubts = [...doubted.values()].filter((doubt) => doubt !== undefined);
   const failures = findings.map((finding) => wrongStateOf(finding, comparison));
   const hasCure = ({ trace, calls }: WrongState): boolean =>
     trace !== undefined && explain(trace, calls).cure !== undefined;
   const verdict = {
     failures,
     advice: adviceAboutStates(findings, !failures.every(hasCure)),
-    warnings: warningsAboutComparison(comparison),
+    warnings: [
+      ...(findings.length === 0 ? [] : new Set(doubts.map(({ text }) => text))),
+      ...warningsAboutComparison(comparison),
+    ],
     compared: course.stepping.isAll ? undefined : extentOf(comparison),
   };
-  const [record, ...records] = atomic;
-  if (record !== undefined && findings.length === 0)
-    return { ...verdict, gap: ABOUT_RECORDS, question: questionAboutRecords([record, ...records], references) };
+  const [doubt] = doubts;
+  if (doubt !== undefined && findings.length === 0)
+    return { ...verdict, gap: { text: doubt.text, advice: ABOUT_DOUBTS }, question: doubt.question };
   const outage = outageIn(comparison);
   if (outage !== undefined) return { ...verdict, gap: outage };
+  const jobs = gapAboutUnseenJobs(comparison);
+  if (jobs !== undefined) return { ...verdict, gap: jobs };
   const blindness = blindnessOf(comparison);
   if (blindness === undefined) return { ...verdict, gap: doubtAbout(comparison) };
   if (test.noErrors !== true) return { ...verdict, gap: blindness };
   // With noErrors, the test has checked something anyway.
   return { ...verdict, gap: undefined, warnings: [blindness.text, ...verdict.warnings] };
+}
+
+/** `all` are the findings of the test, including this one. */
+function doubtIn(finding: Finding, all: readonly Finding[], comparison: Comparison): Doubt | undefined {
+  const { references } = comparison;
+  if (isClientRace(finding))
+    return { text: wordsOfClientRace(finding), question: questionAboutClientRace(finding, references) };
+  if (mayBeRecord(finding, references)) {
+    const others = all.filter((other) => other !== finding && mayBeRecord(other, references));
+    const text = 'calls at once changed a field that no serial order changes, which may be intended';
+    return { text, question: questionAboutRecords([finding, ...others], references) };
+  }
+  if (!mayBeBatch(finding, comparison)) return undefined;
+  const text = `${wordsOfBatch(finding, references)}, and that may be intended`;
+  return { text, question: questionAboutBatch(finding, references) };
 }
 
 /** A scenario counts as played if its calls have overlapped, and the round could be compared. */

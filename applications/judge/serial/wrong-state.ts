@@ -4,7 +4,7 @@ import type { Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { READ } from '../../file.js';
 import { hasOtherStatus, tableOf, wordsOfMisfit } from '../../proof/states.js';
-import { isAction, isWrite, requestsOf } from '../../round.js';
+import { isAction, requestsOf } from '../../round.js';
 import { disturbedIn, type Comparison, type Finding } from '../../serial/comparison.js';
 import { awaitsJob, type Misfit } from '../../serial/fit.js';
 import { orderedCallsOf } from '../../serial/orders.js';
@@ -14,7 +14,6 @@ import { isWhole } from '../../serial/variation.js';
 import type { Failure } from '../failure.js';
 
 const MAX_FIELDS = 6;
-const READS_FIRST = 'An action reads before it writes. If it sends back what it has read, the race is in the client.';
 const UNSEEN = 'faultline does not see the requests of your client, and takes each action for a single write.';
 
 type Round = readonly Operation[];
@@ -75,7 +74,6 @@ export function adviceAboutStates(findings: readonly Finding[], mayBeIntended: b
   const names = fields.slice(0, MAX_FIELDS).map((field) => JSON.stringify(field));
   const requests = findings.flatMap(({ shown }) => disturbedIn(shown.round).filter(isAction).map(requestsOf));
   const sentences = [
-    requests.some((ofCall) => !ofCall.every(isWrite)) && READS_FIRST,
     requests.some((ofCall) => ofCall.length === 0) && UNSEEN,
     mayBeIntended && fields.length > 0 && `If this is intended, add ignore: [${names.join(', ')}] to the test.`,
   ];
