@@ -136,12 +136,12 @@ export class TargetResolver {
   }
 
   async #loadFile(options: TargetOptions, cluster: DeploymentKey | undefined): Promise<UserCode | undefined> {
-    const { client, app, tests, workload } = options;
+    const { client, app, tests } = options;
     const key = JSON.stringify([client, app, tests]);
     const file = this.#files.get(key) ?? (await this.load(options));
     this.#files.set(key, file);
     const isClientFile = file !== undefined && client !== undefined;
-    const warnings = isClientFile ? warningsAbout(file, workload, cluster, options.ownNodes !== undefined) : [];
+    const warnings = isClientFile ? warningsAbout(file, cluster, options.ownNodes !== undefined) : [];
     for (const warning of warnings) this.#warn(warning);
     return file;
   }

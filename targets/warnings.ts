@@ -1,28 +1,17 @@
 import type { Ownership } from '../src/control/ownership.js';
-import { workloads } from '../runner/registry/built-ins.js';
 import { ownershipOn } from '../runner/registry/cluster-facts.js';
 import { ONLY_COPIES } from '../runner/run/plan/obstacles.js';
 import type { UserCode } from './user-code.js';
 
-/** Says what a client file exports in vain, and for which of the chosen workloads it cannot be tried. */
-export function warningsAbout(
-  code: UserCode,
-  chosen: readonly string[] | undefined,
-  cluster: string | undefined,
-  startsNodes = false,
-): readonly string[] {
+/** Says what a client file exports in vain. */
+export function warningsAbout(code: UserCode, cluster: string | undefined, startsNodes = false): readonly string[] {
   const ownership = cluster === undefined ? undefined : ownershipOn(cluster);
   const hasLogs = ownership?.processes !== 'out-of-reach';
-  const { path, warnings, system, traits } = code;
-  const isChosen = (name: string): boolean => chosen?.some((each) => each === name || each === 'all') ?? true;
-  const untried = (system?.workloads ?? []).filter((name) => isChosen(name) && !workloads[name]?.trial?.length);
+  const { path, warnings, traits } = code;
   return [
     ...warnings,
     ...(hasLogs || !traits.logPatterns?.length ? [] : ['ignoring logPatterns, because --at cannot read the logs']),
     ...unusableControls(code, ownership, startsNodes),
-    ...untried.map(
-      (name) => `the workload ${name} has no trial, so a mistake in this file may look like a bug of the system`,
-    ),
   ].map((text) => `faultline: ${path}: ${text}`);
 }
 

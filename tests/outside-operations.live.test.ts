@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { startStore } from '../targets/client-file/testing/store.js';
-import { changesData, isClientOp, type Op } from '../src/index.js';
+import { changesData, EXIT, isClientOp, type Op } from '../src/index.js';
 import { faultline, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();
@@ -36,6 +36,25 @@ const pluginWith = (description: string): string => `
     ${description}
   });`;
 const [described, bare] = [file('bank.mjs', pluginWith(DESCRIPTION)), file('bare.mjs', pluginWith(''))];
+/** Its checker has no `stands`, and complains about any history that lacks the final phase. */
+const withOwnChecker = file(
+  'own-checker.mjs',
+  pluginWith(`checkers: [{
+    name: 'covered', description: 'No balance exceeds the transfers.', judges: 'safety',
+    async check(history) {
+      const anomalies = [];
+      let sum = 0;
+      for (const { type, f, value, index } of history.ops) {
+        if (type === 'invoke' && f === 'transfer') sum += value;
+        if (type === 'ok' && f === 'balance' && value > sum)
+          anomalies.push({ kind: 'excess', message: 'A balance is too high.', ops: [index] });
+      }
+      if (!history.ops.some(({ f, value }) => f === 'phase' && value === 'final'))
+        anomalies.push({ kind: 'unread', message: 'There is no final balance.', ops: [] });
+      return { valid: anomalies.length === 0, summary: anomalies.length + ' findings', anomalies };
+    },
+  }],`),
+);
 
 const CLIENT = `
   const url = ({ host, port }, key) => 'http://' + host + ':' + port + '/' + key;
@@ -57,7 +76,6 @@ it("sends a plug-in's reads to replicas, and stores which operations they are", 
   const results = join(folder, 'results');
   const ran = await faultline('test', ...(await target('good', source)), '--time', '1s', '--results', results);
   expect(ran.exitCode, ran.stdout + ran.stderr).toBe(0);
-  expect(ran.stderr).not.toContain('no trial');
 
   const stored = join(results, 'latest', 'history.ndjson');
   const copy = await faultline('convert', stored, '--to', 'ndjson');
@@ -92,11 +110,51 @@ it.each([
   expect(exitCode).toBe(1);
 });
 
-it('says that a workload has no trial', async () => {
-  const flags = await target('untried', 'export const balance = sum;', bare);
-  for (const command of [['doctor'], ['plan', '--workload', 'all']]) {
-    const { stdout, stderr, exitCode } = await faultline(...command, ...flags);
-    expect(stderr.replace(/\s+/g, ' ')).toContain('the workload bank has no trial');
-    expect(exitCode, stdout + stderr).toBe(0);
-  }
+describe('a workload without a trial', () => {
+  const EXACT = 'export const balance = async (node, key) => (await sum(node, key)) || null;';
+  const DOUBLED = 'export const balance = async (node, key) => 2 * (await sum(node, key)) || null;';
+  // The bare workload records each result as it is.
+  const WITH_RESULT = `const plain = transfer;
+    export default { bank: { balance, transfer: (node, key, amount) => plain(node, key, amount).then(() => amount) } };`;
+  const test = async (name: string, source: string, plugin = bare) => {
+    const flags = await target(name, `${source}${WITH_RESULT}`, plugin);
+    const { stdout, stderr, exitCode } = await faultline(
+      'test',
+      ...flags,
+      '--time',
+      '1s',
+      '--results',
+      join(folder, name),
+    );
+    return { exitCode, output: `${stdout} ${stderr}`.replace(/\s+/g, ' '), flags };
+  };
+
+  it('lets a correct client pass', async () => {
+    const { exitCode, output, flags } = await test('exact', EXACT);
+    expect(exitCode, output).toBe(EXIT.valid);
+    expect((await faultline('doctor', ...flags)).exitCode).toBe(0);
+  });
+
+  it('refuses a client whose first results are wrong, and so does doctor', async () => {
+    const { exitCode, output, flags } = await test('doubled', DOUBLED);
+    expect(output).toContain('in the trial, with one call at a time and no faults');
+    expect(exitCode).toBe(EXIT.usage);
+    expect((await faultline('doctor', ...flags)).stdout).toMatch(/FAILED +answers/);
+  });
+
+  it('blames the server if the client is trusted', async () => {
+    const { exitCode, output } = await test('trusted', `${DOUBLED} export const trustClient = true;`);
+    expect(exitCode, output).toBe(EXIT.invalid);
+  });
+
+  it('asks about the client if only the final check can confirm the finding', async () => {
+    const { exitCode, output } = await test('doubted', DOUBLED, withOwnChecker);
+    expect(output).toContain('Is the client right?');
+    expect(exitCode).toBe(EXIT.unknown);
+  });
+
+  it('counts no finding of the trial that later operations undo', async () => {
+    const { exitCode, output } = await test('undone', EXACT, withOwnChecker);
+    expect(exitCode, output).toBe(EXIT.valid);
+  });
 });

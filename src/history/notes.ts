@@ -220,6 +220,9 @@ export const STUCK_CLIENT = 'stuck-client';
 /** The runner's note of a mistake in the client that has shown only after the history's last call. */
 export const REFUSED_CLIENT = 'refused-client';
 
+/** The runner's note of the findings among a trial's operations that later events may undo. */
+export const DOUBTED_IN_TRIAL = 'doubted-in-trial';
+
 /** The runner's note of a line that a workload has for the user. */
 export const NEWS = 'news';
 

@@ -372,6 +372,11 @@ export interface ClientAdapter<Options = unknown> {
    * `eventual`, such a write may then be missing in the end.
    */
   hasDirtyReads?(run: Run<Options>): boolean;
+  /**
+   * Returns whether `setup` had no calls with which to check the client's results. The load then begins with one call
+   * at a time, and a violation among those is blamed on the client.
+   */
+  isUntried?(run: Run<Options>): boolean;
   /** Describes a wrong answer that `setup` got, if any. The load runs anyway, but the run cannot be valid. */
   wrongAnswerInTrial?(run: Run<Options>): string | undefined;
   /**
@@ -467,6 +472,8 @@ export interface Run<Options = unknown> {
   readonly concurrency: number;
   /** The names of the run's nemeses. */
   readonly nemeses: readonly string[];
+  /** Set if `doctor` tries the client for runs with faults, although this one has no nemeses. */
+  readonly preparesForFaults?: boolean;
   /** The traits that each nemesis declares, if the plan records them. */
   readonly nemesisTraits?: TraitsByNemesis | undefined;
   /** The capabilities of the cluster and the system that the nemeses will use. */

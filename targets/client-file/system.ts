@@ -59,6 +59,7 @@ export function systemOf(file: ClientFile): DeployedSystem {
       // Every call into the file has its own limit.
       setupMs: Infinity,
       examine: (run, signal) => inSession(run, (session) => examine(session, signal)),
+      isUntried: ({ workload }) => !file.isTrusted && !workloads[workload]?.trial?.length,
       wrongAnswerInTrial: (run) => sessionOf(run.cluster.nodes)?.wrongAnswer,
       // With `command`, each client is a new process anyway.
       ...(file.command === undefined && {

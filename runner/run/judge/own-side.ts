@@ -4,9 +4,10 @@
  * the run, and the time in which faultline did not run is added to the liveness bound.
  */
 import type { History } from '../../../src/history/history.js';
-import { isRunnerNote, REFUSED_CLIENT, STUCK_CLIENT } from '../../../src/history/notes.js';
+import { DOUBTED_IN_TRIAL, isRunnerNote, REFUSED_CLIENT, STUCK_CLIENT } from '../../../src/history/notes.js';
 import type { CheckContext, Checker, CheckResult, UnknownReason } from '../../../src/plugin/checker.js';
 import { patienceIn } from '../../store/wait-notes.js';
+import { CHECK_RESULTS, identityOf } from '../../shared/trial-findings.js';
 import { rivalOf, starvedRecovery, starvedRun, type Machine, type Rival } from './starvation.js';
 
 /** Makes each checker withhold the findings that faultline or its machine may have caused. */
@@ -17,18 +18,26 @@ export function withOwnSideChecked(
 ): readonly Checker[] {
   const rival = rivalOf(history, machine);
   const refusal = history.notes.find((op) => isRunnerNote(op, REFUSED_CLIENT));
+  const doubted = [history.notes.find((op) => isRunnerNote(op, DOUBTED_IN_TRIAL))?.value ?? []].flat();
   return checkers.map((checker) => ({
     ...checker,
     async check(checked, context) {
       const result = await checker.check(checked, context);
       if (refusal !== undefined) return withheld(result, refusedClient(String(refusal.value)));
       if (result.valid === true) return result;
+      const ofTrial = result.anomalies.find((finding) => doubted.includes(identityOf(finding)));
+      if (result.valid === false && ofTrial !== undefined) return withheld(result, failedTrial(ofTrial.message));
       if (result.valid === 'unknown' || checker.judges === 'coverage')
         return withStarvedRun(result, checker, history, rival);
       if (checker.judges === 'liveness') return unlessDoubted(result, history, rival);
       return (await withoutWaitFindings(checker, result, checked, context, rival)) ?? result;
     },
   }));
+}
+
+function failedTrial(message: string): UnknownReason {
+  const brief = 'Results were wrong even with one call at a time and no faults. Is the client right?';
+  return { kind: 'too-little-evidence', brief, message, advice: CHECK_RESULTS };
 }
 
 function refusedClient(message: string): UnknownReason {

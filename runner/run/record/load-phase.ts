@@ -15,6 +15,7 @@ import { inTurn, stopsPrograms, withBreathers } from './fault-spacing.js';
 import { playFirstPass } from './first-pass.js';
 import { endingWhen, gated } from './gates.js';
 import { Intervals } from './intervals.js';
+import { playOpening } from './load-opening.js';
 import { Load } from './load.js';
 import { mayOweFaults, untilPaid } from './owed-faults.js';
 import type { RunParts } from './provision.js';
@@ -39,6 +40,8 @@ export async function loadPhase(recording: Recording): Promise<void> {
   if (run.system.client.hasDirtyReads?.(run) === true) recording.recorder.note('runner', DIRTY_READS, true);
   if (plan.stepping?.isAll === true) return;
   if (!(await survivesFirstPass(recording))) return endForLackOfWork(recording);
+  const isTrial = plan.script === undefined && run.system.client.isUntried?.(run) === true;
+  const rest = isTrial ? await playOpening(recording, workOf(plan, parts, runOfLoad(recording))) : undefined;
   const startNs = run.clock.now();
   const load = new Load(recording);
   const rounds = plan.script?.faults === undefined ? plan.rounds : undefined;
@@ -59,7 +62,8 @@ export async function loadPhase(recording: Recording): Promise<void> {
   });
   const openingRate = openingBurst(plan, startNs);
   const burstRate: BurstRate = (timeNs) => bursts.rate ?? openingRate(timeNs);
-  const work = plan.script?.load === undefined ? unscripted(recording, burstRate) : timedOps(plan.script.load, startNs);
+  const work =
+    plan.script?.load === undefined ? unscripted(recording, burstRate, rest) : timedOps(plan.script.load, startNs);
   const all = any(sparing(clients(widening(work, recording)), recording), ...faults);
   const limited = rounds !== undefined && isOpenEnded(plan) ? all : withinLimits(all, recording, startNs);
   using _thread = watchThread(recording);
@@ -121,12 +125,18 @@ function withinTime(load: Generator, recording: Recording, startNs: number): Gen
   return timeLimit(plan.timeMs + stretchMs, endingWhen(hasTriedEnough, load));
 }
 
-/** The workload's own load. If it steers itself, its end is also that of the faults. */
-function unscripted(recording: Recording, burstRate: BurstRate): Generator {
-  const { plan, parts, workloadRun: run, endedParts } = recording;
-  if (parts.workload.parts !== undefined) return clientSchedule(plan, parts, { ...run, endedParts }, burstRate);
-  if (parts.workload.steersItself !== true) return clientSchedule(plan, parts, run, burstRate);
-  return gated(clientSchedule(plan, parts, recording.steeredRun), (rest, context) => {
+function runOfLoad(recording: Recording): Run {
+  const { parts, workloadRun: run, endedParts } = recording;
+  if (parts.workload.parts !== undefined) return { ...run, endedParts };
+  return parts.workload.steersItself === true ? recording.steeredRun : run;
+}
+
+/** The workload's own load, or what is left of it. If it steers itself, its end is also that of the faults. */
+function unscripted(recording: Recording, burstRate: BurstRate, work: Generator | undefined): Generator {
+  const { plan, parts } = recording;
+  const schedule = clientSchedule(plan, parts, runOfLoad(recording), burstRate, work);
+  if (parts.workload.parts !== undefined || parts.workload.steersItself !== true) return schedule;
+  return gated(schedule, (rest, context) => {
     const next = rest.next(context);
     if (next.kind === 'done' && !recording.hasProof) endForLackOfWork(recording);
     return next;
@@ -167,14 +177,18 @@ export function faultSchedule(name: string, nemesis: RunningNemesis, run: Run): 
 /** The operations of the workload, at the planned rate. */
 export function clientSchedule(
   plan: Plan,
-  { workload }: RunParts,
+  parts: RunParts,
   run: Run,
   burstRate = openingBurst(plan, 0),
+  work = workOf(plan, parts, run),
 ): Generator {
   const { rate, together } = plan;
-  const work = workload.generator(withKeysForShards(regularRun(plan, run), workload));
-  if (rate === 0 || workload.steersItself === true) return work;
+  if (rate === 0 || parts.workload.steersItself === true) return work;
   return staggerWithBurst(burstRate, 1000 / rate, work, together);
+}
+
+function workOf(plan: Plan, { workload }: RunParts, run: Run): Generator {
+  return workload.generator(withKeysForShards(regularRun(plan, run), workload));
 }
 
 /** The burst with which a load begins at `startNs`. */

@@ -1,0 +1,85 @@
+/**
+ * The trial of a client whose workload has no script for one. The load begins with a few operations at one node, one at
+ * a time and without faults, and the workload's checkers judge them. They stay in the history, because nothing says
+ * which keys would keep them apart from the load.
+ */
+import { FaultlineError } from '../../../src/errors.js';
+import { ask, DONE, pending, tell, withThread } from '../../../src/generator/ask.js';
+import { withBusy } from '../../../src/generator/context.js';
+import { clients, stagger, timeLimit, type Generator, type GeneratorContext } from '../../../src/generator/index.js';
+import { History } from '../../../src/history/history.js';
+import { DOUBTED_IN_TRIAL, REFUSED_CLIENT } from '../../../src/history/notes.js';
+import type { Op } from '../../../src/history/op.js';
+import type { Anomaly } from '../../../src/plugin/checker.js';
+import { stretched } from '../../../src/time/timeout-factor.js';
+import { judge } from '../../registry/built-ins.js';
+import { plannedCheckers } from '../../registry/promised.js';
+import { CHECK_RESULTS, identityOf } from '../../shared/trial-findings.js';
+import { planContext } from '../judge/check-context.js';
+import { nodeOfThread, type Recording } from './recording.js';
+
+const OPERATIONS = 40;
+const OPENING_MS = 2000;
+const LIMITS = { timeLimitMs: 10_000, memoryLimitBytes: 512 * 1024 ** 2 };
+
+/** How far the opening has got. */
+interface Progress {
+  rest: Generator;
+  readonly events: Op[];
+}
+
+/** Returns what is left of the workload's generator. Throws a usage error if the results are wrong. */
+export async function playOpening(recording: Recording, work: Generator): Promise<Generator> {
+  const { plan, run } = recording;
+  const progress: Progress = { rest: work, events: [] };
+  const threads = Array.from({ length: plan.regularClients ?? run.concurrency }, (_, thread) => thread);
+  const atOneNode = threads.filter((thread) => nodeOfThread(run, thread) === nodeOfThread(run, 0));
+  const opening = oneAtATime(progress, work, atOneNode, OPERATIONS);
+  const paced = plan.rate === 0 ? opening : stagger(1000 / plan.rate, opening);
+  await recording.interpret(clients(timeLimit(stretched(OPENING_MS), paced)));
+  if (recording.goesOn) await judgeOpening(recording, History.from(progress.events));
+  return progress.rest;
+}
+
+/** Ends early if the generator has nothing for these threads. Only events move `progress`, so polls have no effect. */
+function oneAtATime(progress: Progress, work: Generator, threads: readonly number[], left: number): Generator {
+  const self: Generator = {
+    next(context: GeneratorContext) {
+      if (context.free.length < context.threads.length) return pending(self);
+      if (left === 0) return DONE;
+      const others = (thread: unknown): boolean => !threads.includes(Number(thread));
+      const next = ask(work, withBusy(context, others));
+      if (next.kind === 'done') return DONE;
+      if (next.kind === 'pending')
+        return next.until === undefined ? DONE : pending(oneAtATime(progress, next.rest, threads, left), next.until);
+      if (others(next.op.thread ?? 0)) return DONE;
+      const rest = oneAtATime(progress, next.rest, threads, left - 1);
+      return { kind: 'op', op: withThread(next.op, next.op.thread ?? 0), rest };
+    },
+    update(context, event) {
+      progress.events.push(event);
+      progress.rest = tell(work, context, event);
+      return oneAtATime(progress, progress.rest, threads, left);
+    },
+  };
+  return self;
+}
+
+/** A checker may miss the final reads, so a finding that need not stand is only noted for the final check. */
+async function judgeOpening({ plan, parts, recorder }: Recording, history: History): Promise<void> {
+  const checkers = plannedCheckers(parts.workload, plan).filter(({ judges }) => judges === 'safety');
+  // The final check reports an error of a checker, with its remedy.
+  const judgement = await judge(checkers, history, { ...LIMITS, ...planContext(plan, []) }).catch(() => undefined);
+  const doubted: Anomaly[] = [];
+  for (const [index, outcome] of (judgement?.outcomes ?? []).entries()) {
+    if (outcome.status !== 'judged' || outcome.result.valid !== false) continue;
+    const { anomalies } = outcome.result;
+    const proof = anomalies.find((finding) => checkers[index]?.stands?.(finding));
+    doubted.push(...anomalies);
+    if (proof === undefined) continue;
+    const message = `in the trial, with one call at a time and no faults: ${proof.brief ?? proof.message}`;
+    recorder.note('runner', REFUSED_CLIENT, message);
+    throw new FaultlineError('bad-client', message, { kind: 'usage', hint: CHECK_RESULTS });
+  }
+  if (doubted.length > 0) recorder.note('runner', DOUBTED_IN_TRIAL, doubted.map(identityOf));
+}
