@@ -170,6 +170,7 @@ describe('faultline doctor --system', () => {
       'stopping',
       'unreachable',
       'kill',
+      'errors',
       'removal',
     ]);
     expect(exitCode).toBe(0);

@@ -156,6 +156,13 @@ describe.concurrent('a client', { timeout: 120_000 }, () => {
     expect([exitCode, (await faultline('check', stored)).exitCode]).toEqual([EXIT.usage, EXIT.unknown]);
   });
 
+  it('is refused by doctor too', async ({ expect }) => {
+    const source = sourceOf({ workload: 'queue', bodies: HIDES, isFile: true });
+    const { exitCode, stdout } = await faultline('doctor', '--client', file('examined.mjs', source), '--nodes', '1');
+    expect(stdout).toMatch(/FAILED +errors +.*dequeue hides errors/s);
+    expect(exitCode).toBe(1);
+  });
+
   it('gets its verdict if its server should be durable, but is not', LONG, async ({ expect }) => {
     const { exitCode, output } = await test({ workload: 'seats', inMemory: true, durable: true, nemesis: 'kill' });
     expect(exitCode, output).toBe(EXIT.invalid);

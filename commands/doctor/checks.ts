@@ -1,6 +1,6 @@
 import type { Node } from '../../src/control/cluster.js';
 import { forwarderAt } from '../../src/control/forwarders.js';
-import { messageOf } from '../../src/errors.js';
+import { hintOf, isUsageError, messageOf } from '../../src/errors.js';
 import { changesData } from '../../src/history/changes.js';
 import type { Op } from '../../src/history/op.js';
 import { whyUnreachable } from '../../src/plugin/reach.js';
@@ -50,6 +50,17 @@ export async function checkOperations(trial: DoctorTrial, workload: Workload): P
     `${never.join(', ')} never succeeded on healthy nodes${cause}`,
     isolationHint(trial.run, error?.message ?? '', remedy),
   );
+}
+
+/** Makes the check that a run makes after its load. Its calls change data without a record, so it must come last. */
+export async function checkErrors({ run }: DoctorTrial, signal: AbortSignal): Promise<DoctorFinding> {
+  try {
+    await run.system.client.examine?.(run, signal);
+  } catch (error) {
+    if (!isUsageError(error)) throw error;
+    return failure('errors', error.message, hintOf(error));
+  }
+  return ok('errors', 'no operation was seen to hide an error while its node was unreachable');
 }
 
 /** Checks that closed clients leave no connections or processes behind. */

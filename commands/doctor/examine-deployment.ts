@@ -8,7 +8,7 @@ import { setUp, startNodes } from '../../runner/run/record/run-nodes.js';
 import type { Target } from '../../runner/run/target.js';
 import { ownershipIn, type StoredPlan } from '../../runner/store/schema.js';
 import { tearDownClient } from '../../runner/shared/client-hooks.js';
-import { checkClosing, checkOperations } from './checks.js';
+import { checkAnswers, checkClosing, checkErrors, checkOperations } from './checks.js';
 import { checkControl, controlsOf } from './controls.js';
 import { examinationOf } from './examine-system.js';
 import { failure, isFailure, ok, type DoctorFinding } from './finding.js';
@@ -42,6 +42,7 @@ export async function* examineDeployment(
   for (const [index, plan] of plans.entries()) {
     const parts = partsOf(target, plan);
     const run = buildRun(examinationOf(plan, runDir).plan, parts, { ...shared, id: `${runId}-${index}` });
+    Object.assign(run, { preparesForFaults: ownershipIn(plan).processes !== 'out-of-reach' } satisfies Partial<Run>);
     const findings = await unlessBreached(run.cluster, signal, (limit) =>
       clients.run(() =>
         plan.app === undefined ? examineRun(target, run, parts.workload, limit) : tryApplication(run, limit),
@@ -99,11 +100,13 @@ async function examineRun(
     });
   }
   if (!findings.some(isFailure)) {
+    if (run.system.client.isUntried?.(run) === true) await perform('answers', () => checkAnswers(trial));
     if (hasLeader(run.system, trial.nodes.length)) await perform('leader', () => checkLeader(run, signal));
     await perform('closing', () => checkClosing(trial, signal));
     const mayControl = traits.hasUsersDriver && hasDisposableData(run.cluster);
     const controls = mayControl ? controlsOf(run.system, trial.nodes.length) : [];
     for (const control of controls) await perform(control, () => checkControl(control, trial, signal));
+    if (run.system.client.examine !== undefined) await perform('errors', () => checkErrors(trial, signal));
   }
   await trial.close();
   await perform('removal', async () => {

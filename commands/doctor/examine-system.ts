@@ -8,7 +8,7 @@ import { realClock } from '../../src/time/clock.js';
 import type { ControllerTask } from '../../runner/run/controller/protocol.js';
 import { partsOf } from '../../runner/run/plan/parts.js';
 import { provision } from '../../runner/run/record/provision.js';
-import { setUp, startNodes } from '../../runner/run/record/run-nodes.js';
+import { reviveNodes, setUp, startNodes } from '../../runner/run/record/run-nodes.js';
 import type { Target } from '../../runner/run/target.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
 import { admitClients, unlessBreached, type Admission } from '../../runner/shared/breach.js';
@@ -16,6 +16,7 @@ import { tearDownClient } from '../../runner/shared/client-hooks.js';
 import {
   checkAnswers,
   checkClosing,
+  checkErrors,
   checkOperations,
   checkRestart,
   checkTimeouts,
@@ -48,6 +49,7 @@ const CHECKS = [
   'unreachable',
   'kill',
   'links',
+  'errors',
   'removal',
 ] as const;
 
@@ -125,6 +127,7 @@ function needlessChecks(target: Target, plan: StoredPlan): readonly string[] {
   const { operations, controls } = extrasOf(target, plan);
   const isNeeded = {
     links: plan.nodes > 1,
+    errors: target.system.client.examine !== undefined,
     leader: hasLeader(target.system, plan.nodes),
     [OPTIONAL]: operations.length > 0,
     compact: controls.includes('compact'),
@@ -142,6 +145,7 @@ async function* findings(
   const parts = partsOf(target, plan);
   const { workload } = parts;
   const run = await provision(plan, parts, place, signal);
+  Object.assign(run, { preparesForFaults: true } satisfies Partial<Run>);
   using clients = admitClients(run.cluster, run.system.ports, target.provider, parts.files);
   const fenced = (step: (run: Run, limit: AbortSignal) => Promise<unknown>): Promise<unknown> =>
     unlessBreached(run.cluster, signal, (limit) => clients.run(() => step(run, limit)));
@@ -158,6 +162,10 @@ async function* findings(
     try {
       yield* eachWithin(clients, afterStart(trial, workload, extrasOf(target, plan), signal));
       if (links !== undefined) yield await checkLinks(trial, links, signal);
+      if (run.system.client.examine !== undefined) {
+        await reviveNodes(run, signal);
+        yield await clients.run(() => checkErrors(trial, signal));
+      }
     } finally {
       if (typeof links === 'object') await links[Symbol.asyncDispose]();
       await trial.close();

@@ -113,8 +113,8 @@ export function takes(call: Call, operations: Operations): boolean {
 }
 
 /** It takes time to wait for silence, which only a fault can cause. */
-export function kindsToTry({ kinds }: Outage, { nemeses }: Run): readonly OutageKind[] {
-  return kinds.filter((kind) => kind !== 'silent' || nemeses.length > 0);
+export function kindsToTry({ kinds }: Outage, { nemeses, preparesForFaults }: Run): readonly OutageKind[] {
+  return kinds.filter((kind) => kind !== 'silent' || nemeses.length > 0 || preparesForFaults === true);
 }
 
 /** A consumer may look only into its driver's buffer, and need not wait for its acknowledgments. */
