@@ -38,6 +38,7 @@ export function withClientFile(system: System, code: UserCode): System {
     appointsLeaders: file.appointsLeaders,
     oneLeaderPerTerm: file.oneLeaderPerTerm,
     detectionMs: file.detectionMs,
+    recoveryMs: file.recoveryMs,
     leaseMs: file.leaseMs,
     restartDelayMs: file.restartDelayMs,
     compactsAfter: file.compactsAfter,

@@ -142,6 +142,13 @@ describe('a workload without a trial', () => {
     expect((await faultline('doctor', ...flags)).stdout).toMatch(/FAILED +answers/);
   });
 
+  it('refuses a client whose operation always throws', async () => {
+    const source = 'export const balance = async (node, key) => node.balanceOf(key); export const recoveryMs = 500;';
+    const { exitCode, output } = await test('throwing', source);
+    expect(output).toContain('balance failed every time: node.balanceOf is not a function');
+    expect(exitCode).toBe(EXIT.usage);
+  });
+
   it('blames the server if the client is trusted', async () => {
     const { exitCode, output } = await test('trusted', `${DOUBLED} export const trustClient = true;`);
     expect(exitCode, output).toBe(EXIT.invalid);

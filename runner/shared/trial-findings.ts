@@ -2,7 +2,7 @@
 import type { Anomaly } from '../../src/plugin/checker.js';
 
 export const CHECK_RESULTS =
-  "Compare the results of the client's functions with what the workload expects, and look for a missing await. If " +
+  "Compare the client's functions and their results with what the workload expects, and look for a missing await. If " +
   'the file is right, add "export const trustClient = true" to get a verdict on the server.';
 
 /** Stays the same as the history grows. A finding that names no operations has only its words. */

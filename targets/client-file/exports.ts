@@ -13,7 +13,7 @@ import { lookUp } from '../../runner/shared/suggest.js';
 import { adminExport, adminWarning } from './admin.js';
 import { controlsExport, controlWarnings, withoutOperations, type FileControls } from './controls-export.js';
 import { excludedFaultsOf, type ExcludedFaults } from './excluded-faults.js';
-import { ignoredWarnings } from './ignored.js';
+import { ignoredWarnings, refuseUnusable } from './ignored.js';
 import { hasAny, membersOf, withGroupNames, type Exports, type Functions, type UserFunction } from './members.js';
 import { mistake } from './mistake.js';
 import type { FileNode } from './nodes.js';
@@ -53,6 +53,7 @@ export interface ClientFile {
   readonly traits: Pick<
     System,
     | 'detectionMs'
+    | 'recoveryMs'
     | 'leaseMs'
     | 'restartDelayMs'
     | 'compactsAfter'
@@ -94,6 +95,7 @@ export function readExports(path: string, module: Exports): ClientFile {
   const status = statusExport(exports, command, isOnlySettings);
   const ownExports = withoutOperations(exports, available);
   const controls = controlsExport(ownExports);
+  refuseUnusable(ownExports);
   const ignored = ignoredWarnings(ownExports, ownNodes !== undefined);
   const warnings = [status.warning, adminWarning(exports)].filter((text) => text !== undefined);
   return {
@@ -125,6 +127,7 @@ function traitsOf(settings: Settings): ClientFile['traits'] {
     logPatterns,
     ignoredLogPatterns,
     detectionMs,
+    recoveryMs: settings.recoveryMs,
     leaseMs,
     restartDelayMs: settings.restartDelayMs,
     compactsAfter: settings.compactsAfter,

@@ -2,6 +2,7 @@
 import type { SystemDraft } from '../../src/plugin/define-system.js';
 import { andList } from '../../runner/shared/text.js';
 import type { Exports } from './members.js';
+import { mistake } from './mistake.js';
 import { SETTING_ROWS, type Settings } from './settings.js';
 import { NODE_FIELDS } from './start.js';
 
@@ -11,39 +12,56 @@ type SharedField =
   | (typeof NODE_FIELDS)[number]
   | ('start' | 'name' | 'status' | 'admin' | 'members' | 'compact' | 'transfer');
 
-/** All the others. The type keeps the list complete. */
-const ONLY_IN_SYSTEMS: Readonly<Record<Exclude<keyof SystemDraft, SharedField>, true>> = {
-  advice: true,
-  appendOnlyFiles: true,
-  bugs: true,
-  bugsMayCrash: true,
-  capabilities: true,
-  client: true,
-  compactKeepsLog: true,
-  controls: true,
-  countsOnRestarts: true,
-  description: true,
-  detectsDataLoss: true,
-  electionTimeoutMs: true,
-  hasUnlinkedNodes: true,
-  leaseFor: true,
-  mayHaveLeases: true,
-  minKeys: true,
-  options: true,
-  powerLoss: true,
-  primaries: true,
-  quorum: true,
-  readsClock: true,
-  readsClockFile: true,
-  settled: true,
-  shardOf: true,
-  simulate: true,
-  sqlBegin: true,
-  statusMs: true,
-  tier: true,
-  workloads: true,
-  workloadsIfNamed: true,
+/**
+ * All the others. The type keeps the list complete. A decisive field bears on the faults or the verdict. A harmless one
+ * does not, and its name may be that of a helper.
+ */
+const ONLY_IN_SYSTEMS: Readonly<Record<Exclude<keyof SystemDraft, SharedField>, 'decisive' | 'harmless'>> = {
+  advice: 'harmless',
+  appendOnlyFiles: 'decisive',
+  bugs: 'harmless',
+  bugsMayCrash: 'decisive',
+  capabilities: 'harmless',
+  client: 'harmless',
+  compactKeepsLog: 'decisive',
+  controls: 'harmless',
+  countsOnRestarts: 'decisive',
+  description: 'harmless',
+  detectsDataLoss: 'decisive',
+  electionTimeoutMs: 'decisive',
+  hasUnlinkedNodes: 'decisive',
+  leaseFor: 'decisive',
+  mayHaveLeases: 'decisive',
+  minKeys: 'decisive',
+  options: 'harmless',
+  powerLoss: 'decisive',
+  primaries: 'decisive',
+  quorum: 'decisive',
+  readsClock: 'decisive',
+  readsClockFile: 'decisive',
+  settled: 'decisive',
+  shardOf: 'decisive',
+  simulate: 'harmless',
+  sqlBegin: 'decisive',
+  statusMs: 'decisive',
+  tier: 'decisive',
+  workloads: 'harmless',
+  workloadsIfNamed: 'harmless',
 };
+
+/** Throws a usage error if the run would go without something that the file says about its system. */
+export function refuseUnusable(exports: Exports): void {
+  if (exports['startMs'] !== undefined)
+    throw mistake('startMs needs start(node)', 'To allow for slow restarts of other nodes, export recoveryMs instead.');
+  const fields = Object.entries(ONLY_IN_SYSTEMS);
+  const names = fields.flatMap(([name, role]) => (role === 'decisive' && exports[name] !== undefined ? name : []));
+  if (names.length === 0) return;
+  throw mistake(
+    `only defineSystem takes ${andList(names)}`,
+    'Move the system to defineSystem, or use a setting from docs/reference/exports.md. Do not export a helper by ' +
+      'such a name.',
+  );
+}
 
 /** `exports` lacks the operations of the file, and the fields of the nodes that it starts. */
 export function ignoredWarnings(exports: Exports, startsNodes: boolean): readonly string[] {

@@ -31,6 +31,7 @@ const SETTINGS = z
     // The longest list of the smallest texts needs this much.
     valueBytes: z.int().min(2500),
     detectionMs: milliseconds,
+    recoveryMs: z.number().positive(),
     leaseMs: milliseconds,
     restartDelayMs: milliseconds,
     compactsAfter: z.int().positive(),
@@ -107,6 +108,10 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
   detectionMs: {
     example: '10_000',
     meaning: 'The longest time that the system needs to notice a lost member. Faults last longer than this.',
+  },
+  recoveryMs: {
+    example: '300_000',
+    meaning: 'The time after the last fault within which every client must succeed again.',
   },
   leaseMs: {
     example: '10_000',

@@ -26,7 +26,6 @@ export const NODE_FIELDS = [
   'packages',
   'stopSignal',
   'startMs',
-  'recoveryMs',
 ] as const satisfies readonly (keyof SystemDraft)[];
 
 const MAX_NAME_LENGTH = 40;

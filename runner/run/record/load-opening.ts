@@ -3,6 +3,7 @@
  * a time and without faults, and the workload's checkers judge them. They stay in the history, because nothing says
  * which keys would keep them apart from the load.
  */
+import { hasDisposableData } from '../../../src/control/ownership.js';
 import { FaultlineError } from '../../../src/errors.js';
 import { ask, DONE, pending, tell, withThread } from '../../../src/generator/ask.js';
 import { withBusy } from '../../../src/generator/context.js';
@@ -11,6 +12,8 @@ import { History } from '../../../src/history/history.js';
 import { DOUBTED_IN_TRIAL, REFUSED_CLIENT } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Anomaly } from '../../../src/plugin/checker.js';
+import { recoveryLimitMs } from '../../../src/plugin/limits.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
 import { judge } from '../../registry/built-ins.js';
 import { plannedCheckers } from '../../registry/promised.js';
@@ -19,7 +22,8 @@ import { planContext } from '../judge/check-context.js';
 import { nodeOfThread, type Recording } from './recording.js';
 
 const OPERATIONS = 40;
-const OPENING_MS = 2000;
+const BATCH_MS = 2000;
+const RETRY_MS = 250;
 const LIMITS = { timeLimitMs: 10_000, memoryLimitBytes: 512 * 1024 ** 2 };
 
 /** How far the opening has got. */
@@ -28,17 +32,33 @@ interface Progress {
   readonly events: Op[];
 }
 
-/** Returns what is left of the workload's generator. Throws a usage error if the results are wrong. */
+/** Returns what is left of the workload's generator. Throws a usage error if calls keep failing or results are wrong. */
 export async function playOpening(recording: Recording, work: Generator): Promise<Generator> {
-  const { plan, run } = recording;
+  const { run, loadOver } = recording;
   const progress: Progress = { rest: work, events: [] };
-  const threads = Array.from({ length: plan.regularClients ?? run.concurrency }, (_, thread) => thread);
-  const atOneNode = threads.filter((thread) => nodeOfThread(run, thread) === nodeOfThread(run, 0));
-  const opening = oneAtATime(progress, work, atOneNode, OPERATIONS);
-  const paced = plan.rate === 0 ? opening : stagger(1000 / plan.rate, opening);
-  await recording.interpret(clients(timeLimit(stretched(OPENING_MS), paced)));
+  const startNs = run.clock.now();
+  // The nodes may still be starting.
+  while ((await playBatch(recording, progress)) && !loadOver.aborted) {
+    const failure = lastingFailure(progress.events);
+    if (failure === undefined) break;
+    if (run.clock.now() - startNs >= patienceMs(recording, progress.events) * NS_PER_MS)
+      refuse(recording, `${failure.f} failed every time: ${failure.error?.message ?? failure.error?.code}`);
+    await run.clock.sleep(RETRY_MS);
+  }
   if (recording.goesOn) await judgeOpening(recording, History.from(progress.events));
   return progress.rest;
+}
+
+/** Returns whether the generator had any operations. */
+async function playBatch(recording: Recording, progress: Progress): Promise<boolean> {
+  const { plan, run } = recording;
+  const eventsBefore = progress.events.length;
+  const threads = Array.from({ length: plan.regularClients ?? run.concurrency }, (_, thread) => thread);
+  const atOneNode = threads.filter((thread) => nodeOfThread(run, thread) === nodeOfThread(run, 0));
+  const batch = oneAtATime(progress, progress.rest, atOneNode, OPERATIONS);
+  const paced = plan.rate === 0 ? batch : stagger(1000 / plan.rate, batch);
+  await recording.interpret(clients(timeLimit(stretched(BATCH_MS), paced)));
+  return progress.events.length > eventsBefore;
 }
 
 /** Ends early if the generator has nothing for these threads. Only events move `progress`, so polls have no effect. */
@@ -65,8 +85,24 @@ function oneAtATime(progress: Progress, work: Generator, threads: readonly numbe
   return self;
 }
 
+/** The last call of an operation that has only ended with errors. A timeout is none: the call may wait for another. */
+function lastingFailure(events: readonly Op[]): Op | undefined {
+  const isError = ({ type, error }: Op): boolean =>
+    type === 'info' ? error?.code !== 'timeout' : error?.code === 'open-failed';
+  const completions = events.filter(({ type }) => type !== 'invoke');
+  const byOperation = Map.groupBy(completions, ({ f }) => f).values();
+  return byOperation.find((calls) => calls.every(isError))?.at(-1);
+}
+
+/** New nodes that have not answered yet get as long as after a fault. */
+function patienceMs({ run, livenessBoundMs }: Recording, events: readonly Op[]): number {
+  const mayBeStarting = hasDisposableData(run.cluster) && !events.some(({ type }) => type === 'ok');
+  return mayBeStarting ? livenessBoundMs : stretched(recoveryLimitMs(run.system));
+}
+
 /** A checker may miss the final reads, so a finding that need not stand is only noted for the final check. */
-async function judgeOpening({ plan, parts, recorder }: Recording, history: History): Promise<void> {
+async function judgeOpening(recording: Recording, history: History): Promise<void> {
+  const { plan, parts, recorder } = recording;
   const checkers = plannedCheckers(parts.workload, plan).filter(({ judges }) => judges === 'safety');
   // The final check reports an error of a checker, with its remedy.
   const judgement = await judge(checkers, history, { ...LIMITS, ...planContext(plan, []) }).catch(() => undefined);
@@ -75,11 +111,14 @@ async function judgeOpening({ plan, parts, recorder }: Recording, history: Histo
     if (outcome.status !== 'judged' || outcome.result.valid !== false) continue;
     const { anomalies } = outcome.result;
     const proof = anomalies.find((finding) => checkers[index]?.stands?.(finding));
+    if (proof !== undefined) refuse(recording, proof.brief ?? proof.message);
     doubted.push(...anomalies);
-    if (proof === undefined) continue;
-    const message = `in the trial, with one call at a time and no faults: ${proof.brief ?? proof.message}`;
-    recorder.note('runner', REFUSED_CLIENT, message);
-    throw new FaultlineError('bad-client', message, { kind: 'usage', hint: CHECK_RESULTS });
   }
   if (doubted.length > 0) recorder.note('runner', DOUBTED_IN_TRIAL, doubted.map(identityOf));
+}
+
+function refuse({ recorder }: Recording, finding: string): never {
+  const message = `in the trial, with one call at a time and no faults: ${finding}`;
+  recorder.note('runner', REFUSED_CLIENT, message);
+  throw new FaultlineError('bad-client', message, { kind: 'usage', hint: CHECK_RESULTS });
 }
