@@ -3,7 +3,9 @@
  * or the script has broken off. They use the calls of the load itself, so they leave nothing for the checkers to find.
  */
 import type { Node } from '../src/control/cluster.js';
-import type { Call } from '../src/plugin/client.js';
+import type { LogStep } from '../src/history/log/transactions.js';
+import type { Call, Client } from '../src/plugin/client.js';
+import { isLogTransaction } from '../src/plugin/log-transactions.js';
 import type { Run } from '../src/plugin/system.js';
 import type { Operations } from './client-file/trial-script.js';
 import { checkDurability } from './durability.js';
@@ -15,6 +17,12 @@ import type { Outage } from './outage/outage.js';
 const WRITES = 10;
 /** The keys and numbers of the load are short, so a file may contain a few of them by chance. */
 const MARKS = 20;
+
+/** The clients of a node, with and without an outage. No history has their calls. */
+export interface ClientsAt {
+  outagesAt(home: Node): AsyncIterable<Outage>;
+  open(home: Node, signal: AbortSignal): Promise<Client>;
+}
 
 export class LoadTrial {
   /** The operations that the trial has called during an outage. */
@@ -53,14 +61,15 @@ export class LoadTrial {
     if (this.#refusal !== undefined) throw this.#refusal;
     const isWrite = this.session.isWrite(call);
     if (isWrite || this.#home === undefined) this.#home = home;
-    if (call.pauseMs === undefined) this.#calls.set(nameOf(call, this.session), call);
+    const sample = sampleOf(call, this.session);
+    if (sample !== undefined) this.#calls.set(nameOf(sample, this.session), sample);
     if (!isWrite) return;
     if (this.#marks.size < this.#neededMarks) for (const mark of marksOf(call)) this.#marks.add(mark);
     if (++this.#writes >= WRITES && this.#marks.size >= this.#neededMarks) this.#written.resolve();
   }
 
   /** Throws a usage error that names the client's mistake. */
-  async finish(outagesAt: (home: Node) => AsyncIterable<Outage>, signal: AbortSignal): Promise<void> {
+  async finish(clients: ClientsAt, signal: AbortSignal): Promise<void> {
     const { session, tried } = this;
     const home = this.#home;
     this.#written.resolve();
@@ -68,9 +77,18 @@ export class LoadTrial {
     if (this.#refusal !== undefined) throw this.#refusal;
     if (home === undefined) return;
     const calls = [...this.#calls.values()];
-    const outages = (): AsyncIterable<Outage> => outagesAt(home);
-    await repeatDuringOutage({ run: session.run, signal, operations: session, calls, tried, outages });
+    const outages = (): AsyncIterable<Outage> => clients.outagesAt(home);
+    const open: Outage['open'] = (limit) => clients.open(home, limit);
+    await repeatDuringOutage({ run: session.run, signal, operations: session, calls, tried, outages, open });
   }
+}
+
+/** The call to repeat during an outage. Of a log's transaction, only the sends are sure to need the server. */
+function sampleOf(call: Call, operations: Operations): Call | undefined {
+  if (call.pauseMs !== undefined) return undefined;
+  if (!isLogTransaction(operations.formOf(call.f), call)) return call;
+  const sends = (call.value as readonly LogStep[]).filter(([f]) => f === 'send');
+  return sends.length === 0 ? undefined : { ...call, value: sends };
 }
 
 function marksOf({ key, value }: Call): readonly string[] {

@@ -36,10 +36,11 @@ describe.skipIf(obstacle)(titled('a client that is an image', obstacle), { timeo
     const scripts = () => ({
       // Only the copy's network knows this name.
       'client.py': template('client.py').replace('node.host', 'node.service'),
-      'hiding.py': `import client, faultline
+      // A firewall would reset the connection, so only a relay shows this mistake.
+      'hiding.py': `import client, faultline, http.client
 def read(db, key):
     try: return client.read(db, key)
-    except OSError: return None
+    except http.client.RemoteDisconnected: return None
 faultline.serve(connect=client.connect, read=read, write=client.write)`,
       'faultline.py': template('faultline.py'),
       'store.mjs': readFileSync(STORE, 'utf8'),
@@ -67,7 +68,7 @@ faultline.serve(connect=client.connect, read=read, write=client.write)`,
     expect(exitCode, all).toBe(EXIT.invalid);
   });
 
-  it('is refused if it hides errors', { tags: 'long' }, async () => {
+  it('is refused if it hides the end of a connection', { tags: 'long' }, async () => {
     const words = `test --compose compose.yaml --client image:${hiding} --nemesis none --time 3s`;
     const { exitCode, all } = await faultline(words, { IMAGE: image });
     expect(all).toContain('read hides errors');

@@ -23,16 +23,7 @@ const OPERATIONS = {
 };
 const { folder, file } = scratchFolder();
 const helper = (name: string): string => JSON.stringify(join(import.meta.dirname, 'unscripted', name));
-const SEATS = file(
-  'seats.mjs',
-  `import { defineModel, defineWorkload, gen } from 'faultline';
-  const model = defineModel({
-    name: 'seat', operations: { book: '' }, init: () => false, apply: (sold) => ({ state: true, result: !sold }) });
-  export default defineWorkload({ name: 'seats', description: 'Books seats.', operations: model.operations,
-    generator: () => gen.repeat((context) => ({ f: 'book', key: 'seat-' + Math.floor(context.draw(0) * 50) })),
-    final: (run, keys) => gen.eachThread(gen.fromArray(keys.map((key) => gen.untilOk(gen.repeat({ f: 'book', key }))))),
-    checkers: [{ checker: 'linearizable', options: { model } }] });`,
-);
+const SEATS = join(import.meta.dirname, 'unscripted', 'seats.mjs');
 let count = 0;
 
 function sourceOf({ workload, bodies = {}, isFile, inMemory, durable }: Client): string {
@@ -154,6 +145,21 @@ describe.concurrent('a client', { timeout: 120_000 }, () => {
     expect(output).toContain('dequeue hides errors');
     expect(output).not.toContain('INVALID');
     expect([exitCode, (await faultline('check', stored)).exitCode]).toEqual([EXIT.usage, EXIT.unknown]);
+  });
+
+  it.for([
+    ['is refused if its program hides errors', 'hides', EXIT.usage],
+    ['passes if its program reports errors', 'reports', EXIT.valid],
+  ] as const)('%s', async ([, manner, verdict], { expect }) => {
+    const source = `import { defineCommandClient, defineSystem } from 'faultline';
+      export default defineSystem({ name: 'mine', workloads: ['seats'], nodes: 1,
+        start: (node) => [process.execPath, ${helper('server.mjs')}, ...Object.values(node.listen('client')).map(String)],
+        client: defineCommandClient({ command: [process.execPath, ${helper('program.mjs')}, '${manner}'] }) });`;
+    const { exitCode, stderr } = await faultline(
+      ...['test', '--plugin', file(`${manner}.mjs`, source), '--plugin', SEATS, '--concurrency', '2'],
+      ...['--nemesis', 'none', '--time', '1s', '--results', join(folder, manner)],
+    );
+    expect([exitCode, stderr.includes('book hides errors')], stderr).toEqual([verdict, manner === 'hides']);
   });
 
   it('is refused by doctor too', async ({ expect }) => {

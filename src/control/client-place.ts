@@ -22,6 +22,14 @@ export interface ClientNetwork {
   cutOff(kind: OutageKind): Promise<void>;
   /** Runs a script for Node.js there, which the client reaches on its loopback interface. */
   run(source: string): RunningClient;
+  /** Sends the client's new connections to such a script instead. The script itself still reaches the targets. */
+  divert(routes: readonly Diversion[]): Promise<void>;
+}
+
+/** A port of a node as the client knows it, and the port on its loopback interface that takes its place. */
+export interface Diversion {
+  readonly target: Address;
+  readonly relayPort: number;
 }
 
 /** A place among the nodes for a client in a container. It can resolve their names there. */

@@ -33,6 +33,7 @@ export class ClientFence {
   /** The nodes of earlier runs. A driver may go on calling them, which is no mistake. */
   readonly #former = new Permissions();
   readonly #listeners = new Set<(breach: FaultlineError) => void>();
+  readonly #observers = new Set<(attempt: Attempt) => void>();
 
   /** Is called when the allowed places have grown. */
   onChange: (() => void) | undefined;
@@ -68,6 +69,12 @@ export class ClientFence {
     return { [Symbol.dispose]: () => void this.#listeners.delete(listener) };
   }
 
+  /** Reports what the kernel's fence asks about, until the result is disposed. */
+  onAttempt(listener: (attempt: Attempt) => void): Disposable {
+    this.#observers.add(listener);
+    return { [Symbol.dispose]: () => void this.#observers.delete(listener) };
+  }
+
   /** The places that a socket may try. Throws if there are none, which is a breach if anything listens there. */
   choose(candidates: readonly Connection[], reach: Reach): readonly Connection[] {
     const covered = candidates.filter((place) => this.covers(place, reach));
@@ -81,6 +88,7 @@ export class ClientFence {
 
   /** Answers the kernel's fence around a program. */
   async permits(attempt: Attempt, reach: Reach): Promise<boolean> {
+    for (const observer of this.#observers) observer(attempt);
     if (attempt.kind === 'unreadable' || attempt.kind === 'file') return false;
     if (attempt.kind === '32-bit') {
       this.refuse32Bit(attempt.program);

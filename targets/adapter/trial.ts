@@ -67,7 +67,7 @@ export async function tryAdapter(session: AdapterSession, adapter: ClientAdapter
 export async function examineAdapter(session: AdapterSession, adapter: ClientAdapter, signal: AbortSignal) {
   using _alive = setInterval(() => undefined, 60_000);
   const clients = new TrialClients(session, adapter, (exact) => session.follow(exact, watchFor(session)));
-  await session.loadTrial.finish((home) => clients.outagesAt(home), signal);
+  await session.loadTrial.finish(clients, signal);
 }
 
 /** An adapter need only know the keys of the load. So it is tried only where the load makes up ever new ones. */

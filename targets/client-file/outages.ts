@@ -54,13 +54,22 @@ export async function behindRelays(file: ClientFile, real: ClientFileSession, no
 }
 
 /** A container cannot reach this machine, so its relays run in its own network. */
-async function placeBeside(program: Program, { clientPlace }: ClientFileSession, stack: AsyncDisposableStack) {
-  stack.use(program.hold({ isOnTrial: false, clientPlace, log: () => undefined }));
+async function placeBeside(program: Program, real: ClientFileSession, stack: AsyncDisposableStack) {
+  stack.use(program.hold({ isOnTrial: false, clientPlace: real.clientPlace, log: () => undefined }));
   const { network } = await program.running();
-  return { start: (source) => network.run(source), addressOf: (at) => program.addressOf(at) } satisfies RelayPlace;
+  const giveUp = (error: unknown): false => {
+    real.log(`the client's connections could not be diverted: ${real.describe(error)}`);
+    return false;
+  };
+  return {
+    start: (source) => network.run(source),
+    addressOf: (at) => program.addressOf(at),
+    divert: (routes) => network.divert(routes).then(() => true, giveUp),
+    isolate: () => network.cutOff('refusing'),
+  } satisfies RelayPlace;
 }
 
-/** Cuts a container's network. That also reaches a driver that finds the nodes' addresses by itself. */
+/** Cuts a container's network. That also works if its connections cannot be diverted. */
 async function behindFirewall(real: ClientFileSession, node: Node, signal: AbortSignal): Promise<Outage> {
   await using stack = new AsyncDisposableStack();
   const file = await freshCopyOf(real.file);

@@ -17,6 +17,7 @@ import { stretched, unstretched } from '../../src/time/timeout-factor.js';
 import { canPromise } from '../../runner/registry/built-ins.js';
 import { EVENTUAL, isLevel, STRICT } from '../../runner/registry/promises.js';
 import { checkDurability } from '../durability.js';
+import type { ClientsAt } from '../load-trial.js';
 import { refuseHiddenErrors } from '../outage/hidden-errors.js';
 import type { RelayedOutage } from '../outage/relays.js';
 import { firstStartMs, waitFor } from '../recognize/complete.js';
@@ -71,9 +72,13 @@ export async function prepare(session: ClientFileSession, signal: AbortSignal): 
 
 /** Makes the checks for which the trial had no script. Throws a usage error that says what to change. */
 export async function examine(session: ClientFileSession, signal: AbortSignal): Promise<void> {
-  await session.loadTrial.finish(async function* (home) {
-    yield* outagesOf(session, await session.writerFor(home, signal).catch(() => home), signal);
-  }, signal);
+  const clients: ClientsAt = {
+    async *outagesAt(home) {
+      yield* outagesOf(session, await session.writerFor(home, signal).catch(() => home), signal);
+    },
+    open: (home, limit) => FileClient.opened(session, home, limit),
+  };
+  await session.loadTrial.finish(clients, signal);
 }
 
 /** The keys of the workload, and the partition of its followers if the run has any. */

@@ -3,19 +3,20 @@
  * comes after the history's last read, so it does no harm if one of them takes effect. Nothing says what such a call
  * should return, so an operation is refused only if it is seen to ask in vain, and still reports a result.
  */
-import { AsyncLocalStorage } from 'node:async_hooks';
 import type { OutageKind } from '../../src/control/client-place.js';
 import { messageOf, type FaultlineError } from '../../src/errors.js';
 import { isTransaction } from '../../src/history/changes.js';
 import type { Call, Client, Outcome } from '../../src/plugin/client.js';
-import { onSocketWrite, whenConnected } from '../../src/plugin/socket-writes.js';
+import { isLogTransaction } from '../../src/plugin/log-transactions.js';
 import type { Run } from '../../src/plugin/system.js';
 import { unstretched } from '../../src/time/timeout-factor.js';
 import { mistake } from '../client-file/mistake.js';
 import { untilLimit, type Operations } from '../client-file/trial-script.js';
 import { hidden, isResult, kindsToTry, nameOf, OPEN_MS, takes } from './hidden-errors.js';
 import { patienceMs, type Outage } from './outage.js';
-import { isRelayed, type RelayedOutage } from './relays.js';
+import { Peers } from './peers.js';
+import { isRelayed, portsOf, type RelayedOutage } from './relays.js';
+import { severedSockets } from './severed-sockets.js';
 
 export interface Repetition {
   readonly run: Run;
@@ -27,6 +28,8 @@ export interface Repetition {
   readonly tried: ReadonlySet<string>;
   /** The first one whose relays the client uses is taken. */
   readonly outages: () => AsyncIterable<Outage>;
+  /** Opens an ordinary client. */
+  readonly open: Outage['open'];
 }
 
 /** What a call reports: a result, that its transaction was rolled back, or neither. */
@@ -38,14 +41,19 @@ interface Suspicion {
   readonly claim: Claim;
 }
 
+/** Runs work with a new outage. */
+type Setting = <T>(work: (outage: RelayedOutage) => Promise<T>) => Promise<T | undefined>;
+
 interface Survey {
   readonly suspicions: readonly Suspicion[];
   /** Whether an operation has failed during every outage, so that the driver knows no way around them. */
   readonly isCutOff: boolean;
+  /** Whether the clients were seen to write to other ports than those of the relays. */
+  readonly isBypassed: boolean;
 }
 
 /** A driver's heartbeat may coincide with a call now and then, but a function that hides errors does so every time. */
-const CONFIRMATIONS = 3;
+const CONFIRMATIONS: Readonly<Record<Claim, number>> = { result: 3, rollback: 5 };
 /** How long after its return a call may still send its request. */
 const LATE_REQUEST_MS = 200;
 
@@ -60,23 +68,44 @@ export async function repeatDuringOutage(repetition: Repetition): Promise<void> 
   if (refusal !== undefined) throw refusal;
 }
 
-/** What a consumer has not acknowledged comes again, so it loses nothing if it takes an error for an empty queue. */
+/**
+ * Whether a result of the call could convict a correct server. An empty poll of a log cannot, because only the records
+ * that a reader gets show what it has missed. What a consumer has not acknowledged comes again, so it loses nothing if
+ * it takes an error for an empty queue.
+ */
 function mustAsk(call: Call, { operations, calls }: Repetition): boolean {
   const { f } = call;
-  const { follows, mayNotWait = false } = operations.formOf(f);
+  const form = operations.formOf(f);
+  if (isLogTransaction(form, call)) return true;
   const isAcknowledged = calls.some((other) => operations.formOf(other.f).follows === f);
-  return follows === undefined && mayNotWait === false && !(isAcknowledged && takes(call, operations));
+  const mayStayLocal = Boolean(form.mayNotWait) || (form.follows !== undefined && !operations.isWrite(call));
+  return !mayStayLocal && !(isAcknowledged && takes(call, operations));
 }
 
 async function findRefusal(calls: readonly Call[], repetition: Repetition): Promise<FaultlineError | undefined> {
-  const found = await behindRelays(repetition, (outage) => survey(calls, outage, repetition));
-  for (const suspicion of found?.suspicions ?? []) {
+  const relayed: Setting = (work) => behindRelays(repetition, work);
+  const found = await relayed((outage) => survey(calls, outage, repetition));
+  const refusal = found && (await confirmedRefusal(found, relayed, repetition));
+  if (refusal !== undefined || found?.isBypassed === false) return refusal;
+  const severed: Setting = async (work) => {
+    await using outage = severedSockets(repetition.open);
+    const result = await work(outage);
+    return (await outage.report()).connections > 0 ? result : undefined;
+  };
+  const left = calls.filter((call) => found?.suspicions.some((suspicion) => suspicion.call === call) ?? true);
+  const again = await severed((outage) => survey(left, outage, repetition));
+  return again && confirmedRefusal(again, severed, repetition);
+}
+
+async function confirmedRefusal({ suspicions, isCutOff }: Survey, setting: Setting, repetition: Repetition) {
+  for (const suspicion of suspicions) {
     const { call, kind, claim } = suspicion;
-    const confirm = (outage: RelayedOutage) => isConfirmed(suspicion, found?.isCutOff === true, outage, repetition);
-    let count = 0;
-    while (count < CONFIRMATIONS && (await behindRelays(repetition, confirm)) === true) count++;
-    if (count === CONFIRMATIONS) return claim === 'result' ? hidden(call.f, kind) : unfoundedRollback(call.f);
-    repetition.run.log(`${call.f} has answered during an outage, but may have got around it, or need no server`);
+    const confirm = (outage: RelayedOutage) => isConfirmed(suspicion, isCutOff, outage, repetition);
+    let missing = CONFIRMATIONS[claim];
+    while (missing > 0 && (await setting(confirm)) === true) missing--;
+    if (missing === 0) return claim === 'result' ? hidden(call.f, kind) : unfoundedRollback(call.f);
+    if (claim === 'result')
+      repetition.run.log(`${call.f} has answered during an outage, but may have got around it, or need no server`);
   }
   return undefined;
 }
@@ -92,28 +121,38 @@ async function behindRelays<T>({ outages }: Repetition, work: (outage: RelayedOu
 }
 
 /** Makes all calls at once, with a client of their own for each kind of outage. */
-async function survey(calls: readonly Call[], outage: Outage, repetition: Repetition): Promise<Survey> {
+async function survey(calls: readonly Call[], outage: RelayedOutage, repetition: Repetition): Promise<Survey> {
   const { run, operations, tried } = repetition;
+  using peers = new Peers();
   await using stack = new AsyncDisposableStack();
   const isNew = (call: Call): boolean => !tried.has(nameOf(call, operations));
   const subjects: { readonly call: Call; readonly kind: OutageKind; readonly client: Client }[] = [];
   for (const kind of kindsToTry(outage, run)) {
     for (const call of calls.filter((each) => kind !== 'silent' || (isNew(each) && !mayWaitInVain(each, repetition))))
-      subjects.push({ call, kind, client: stack.use(await warmClient(call, outage, repetition)) });
+      subjects.push({
+        call,
+        kind,
+        client: stack.use(await peers.watching(() => warmClient(call, outage, repetition))),
+      });
   }
-  const claims = new Map<Call, Suspicion>();
+  const answered = new Map<Call, Suspicion>();
   for (const [kind, group] of Map.groupBy(subjects, (subject) => subject.kind)) {
     await outage.begin(kind);
     const asking = group.map(async ({ call, client }) => {
-      const claim = claims.has(call) ? undefined : await claimOf(call, client, repetition);
-      // Before its commit, a transaction may well know that it has had no effect.
-      if (claim === 'result' || (claim === 'rollback' && kind === 'hanging-up'))
-        claims.set(call, { call, kind, claim });
+      const claim = answered.has(call) ? undefined : await peers.watching(() => claimOf(call, client, repetition));
+      if (claim === 'result') answered.set(call, { call, kind, claim });
     });
     await Promise.all(asking);
   }
-  const suspicions = [...claims.values()].filter(({ call, claim }) => isNew(call) || claim === 'rollback');
-  return { suspicions, isCutOff: calls.some((call) => claims.get(call)?.claim !== 'result') };
+  // These calls have broken off before their commits, so each transaction is still to be tried there.
+  const commits = calls.filter((call) => isTransaction(call.f) && operations.isWrite(call));
+  const suspicions = [
+    ...answered.values().filter(({ call }) => isNew(call)),
+    ...commits.map((call): Suspicion => ({ call, kind: 'hanging-up', claim: 'rollback' })),
+  ];
+  const isCutOff = calls.some((call) => !answered.has(call));
+  const { ports } = await outage.report();
+  return { suspicions, isCutOff, isBypassed: !peers.written.isSubsetOf(new Set(ports)) };
 }
 
 /** A consumer that acknowledges its messages may wait for them on a timer of its own. */
@@ -138,22 +177,27 @@ async function isConfirmed(suspicion: Suspicion, isCutOff: boolean, outage: Rela
   }
   await run.clock.sleep(LATE_REQUEST_MS, signal);
   const before = await requests();
-  const { ports } = await outage.report();
-  const isWatched = ports.some((port) => peers.ports.has(port));
+  const relays = new Set((await outage.report()).ports);
+  const isWatched = !peers.written.isDisjointFrom(relays);
   await outage.begin(kind, passing);
-  peers.ports.clear();
+  peers.written.clear();
   if ((await ask()) !== claim) return false;
   await run.clock.sleep(LATE_REQUEST_MS, signal);
   // A relay that refuses connections sees none, but the operation has failed during an earlier outage.
   const hasAsked = kind === 'refusing' || (await requests()) > before + Math.max(passing, 0);
-  if (!hasAsked || [...peers.ports].some((port) => !ports.includes(port))) return false;
-  return isWatched || isCutOff || run.cluster.nodes.length === 1;
+  if (!hasAsked || outage.isAirtight === true) return hasAsked;
+  const { written, dialed } = peers;
+  const detours = dialed.difference(relays);
+  if (!written.isSubsetOf(relays) || portsOf(run).some(({ target }) => detours.has(target.port))) return false;
+  return isWatched || (dialed.size > 0 && detours.size === 0) || isCutOff || run.cluster.nodes.length === 1;
 }
 
 /** A client that has made the call before the outage, and so has the connections and the state that it needs. */
 async function warmClient(call: Call, outage: Outage, repetition: Repetition): Promise<Client> {
-  const { run, signal } = repetition;
+  const { run, signal, operations, calls } = repetition;
   const client = await untilLimit(run.clock.within(OPEN_MS, signal), (limit) => outage.open(limit));
+  const preparation = calls.find(({ f }) => f === operations.formOf(call.f).follows);
+  if (preparation !== undefined) await claimOf(preparation, client, repetition);
   await claimOf(call, client, repetition);
   return client;
 }
@@ -173,21 +217,4 @@ function unfoundedRollback(f: string): FaultlineError {
     `${f} hides errors: it reported a rollback although its last request got no answer`,
     `Let ${f} return false only if the transaction has certainly rolled back, and throw all other errors.`,
   );
-}
-
-/** The ports to which some work writes. Those of a program or a native driver stay unseen. */
-class Peers implements Disposable {
-  readonly ports = new Set<number>();
-  readonly #scope = new AsyncLocalStorage<true>();
-  readonly #stop = onSocketWrite((socket) => {
-    if (this.#scope.getStore()) whenConnected(socket, ({ port }) => this.ports.add(port));
-  });
-
-  watching<T>(work: () => Promise<T>): Promise<T> {
-    return this.#scope.run(true, work);
-  }
-
-  [Symbol.dispose](): void {
-    this.#stop();
-  }
 }

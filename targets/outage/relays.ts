@@ -1,7 +1,7 @@
 /** Relays in front of the nodes. They run apart from the main thread, because a client may block that. */
 import { createInterface } from 'node:readline';
 import { Worker } from 'node:worker_threads';
-import type { OutageKind, RunningClient } from '../../src/control/client-place.js';
+import type { Diversion, OutageKind, RunningClient } from '../../src/control/client-place.js';
 import type { Endpoint, Node } from '../../src/control/cluster.js';
 import { messageOf } from '../../src/errors.js';
 import { ownCall } from '../../src/fence/own-work.js';
@@ -14,6 +14,8 @@ export interface RelayedOutage extends Outage {
   /** The outage begins after this many more requests. */
   begin(kind: OutageKind, after?: number): Promise<void>;
   report(): Promise<Report>;
+  /** Set if a client has no way around it. */
+  readonly isAirtight?: boolean;
 }
 
 export interface Relays extends Omit<RelayedOutage, 'open'> {
@@ -29,6 +31,10 @@ export interface RelayPlace {
   start(source: string): Pick<RunningClient, 'stdin' | 'stdout' | 'ended' | 'kill'>;
   /** The address that an endpoint has there. */
   addressOf(endpoint: Endpoint): Endpoint;
+  /** Leads each connection to a target through its relay, whatever name the client uses. Returns whether that works. */
+  divert?(routes: readonly Diversion[]): Promise<boolean>;
+  /** Keeps the clients from reaching anything but the relays. */
+  isolate?(): Promise<void>;
 }
 
 const HOST = '127.0.0.1';
@@ -53,8 +59,8 @@ export function isRelayed(outage: Outage): outage is RelayedOutage {
 
 /** Puts a relay in front of each port at which clients reach a node. */
 export async function openRelays(run: Run, place = IN_THREAD): Promise<Relays> {
-  const { cluster, system, clock } = run;
-  const ports = cluster.nodes.flatMap((node) => system.ports.flatMap((name) => portOf(node, name) ?? []));
+  const { cluster, clock } = run;
+  const ports = portsOf(run);
   const targets = ports.map(({ target }) => place.addressOf(target));
   await using stack = new AsyncDisposableStack();
   const program = place.start(relaySource({ targets, silenceMs: 2 * patienceMs(run) }));
@@ -70,6 +76,9 @@ export async function openRelays(run: Run, place = IN_THREAD): Promise<Relays> {
     return JSON.parse(line.value) as Report;
   };
   const { ports: numbers } = await tell({});
+  const routes = targets.map((target, index) => ({ target, relayPort: numbers[index] as number }));
+  const isAirtight = (await place.divert?.(routes)) === true;
+  let isolation: Promise<void> | undefined;
   const nodes = cluster.nodes.map((node) => {
     const endpoint: Node['endpoint'] = (name) => {
       const port = numbers[ports.findIndex((each) => each.node === node && each.name === name)];
@@ -82,10 +91,19 @@ export async function openRelays(run: Run, place = IN_THREAD): Promise<Relays> {
     run: { ...run, cluster: overriding(cluster, { nodes }) },
     moved: (node) => nodes[cluster.nodes.indexOf(node)] ?? node,
     kinds: OUTAGE_KINDS,
-    begin: async (kind, after = 0) => void (await tell({ kind, after })),
+    isAirtight,
+    async begin(kind, after = 0) {
+      if (isAirtight && after === 0) await (isolation ??= place.isolate?.());
+      await tell({ kind, after });
+    },
     report: () => tell({}),
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };
+}
+
+/** The ports at which clients reach the nodes. */
+export function portsOf({ cluster, system }: Run) {
+  return cluster.nodes.flatMap((node) => system.ports.flatMap((name) => portOf(node, name) ?? []));
 }
 
 /** Returns undefined for a port that has no address outside the cluster. */

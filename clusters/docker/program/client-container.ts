@@ -12,9 +12,13 @@ interface Place {
   readonly networks: readonly string[];
   /** faultline's node image. */
   readonly helperImage: string;
+  /** For each node, its addresses in those networks. Its name may resolve to any of them. */
+  readonly addresses: readonly (readonly string[])[];
 }
 
-const NOWHERE: Place = { runId: 'client', networks: [], helperImage: '' };
+const NOWHERE: Place = { runId: 'client', networks: [], helperImage: '', addresses: [] };
+/** The user of a script in the client's network, by which the rules recognize its connections. */
+const SCRIPT_UID = 61234;
 /** The rules of nft for each outage. With the first two, connections can be opened, but requests do not get out. */
 const FATES: Readonly<Record<OutageKind, string>> = {
   'hanging-up': 'tcp flags psh reject with tcp reset',
@@ -28,14 +32,16 @@ export function startClientContainer(image: string, place = NOWHERE): RunningCli
   const client = start(networks.slice(1), (docker) =>
     create(docker, { ...helperIdentity(runId, 'client'), Image: image }, networks[0] ?? 'none'),
   );
+  const addRules = async (commands: readonly string[]): Promise<void> => {
+    const { docker, container } = await client.created;
+    await runNft(docker, container.id, place, commands);
+  };
   const network: ClientNetwork = {
-    async cutOff(kind) {
-      const { docker, container } = await client.created;
-      await filterPackets(docker, container.id, place, FATES[kind]);
-    },
+    cutOff: (kind) => addRules(filterRules(FATES[kind])),
+    divert: (routes) => addRules(diversionRules(routes, place)),
     run: (source) =>
       start([], async (docker) => {
-        const command = { Image: helperImage, Entrypoint: [], Cmd: ['node', '-e', source] };
+        const command = { Image: helperImage, User: String(SCRIPT_UID), Entrypoint: [], Cmd: ['node', '-e', source] };
         const { container } = await client.created;
         return create(docker, { ...helperIdentity(runId, 'outage'), ...command }, `container:${container.id}`);
       }).running,
@@ -75,13 +81,27 @@ function start(furtherNetworks: readonly string[], make: (docker: Docker) => Pro
   return { created, running: { stdin, stdout, stderr, ended, kill } satisfies RunningClient };
 }
 
-/** Decides the fate of the TCP packets that leave a container. The rule ends with the container. */
-async function filterPackets(docker: Docker, id: string, { runId, helperImage }: Place, fate: string): Promise<void> {
-  const commands = [
+/** Decides the fate of the TCP packets that leave a container. A diverted one still has its old interface here. */
+function filterRules(fate: string): readonly string[] {
+  return [
     'add table inet outage',
     'add chain inet outage out { type filter hook output priority 0; }',
     `insert rule inet outage out oifname != "lo" meta l4proto tcp ${fate}`,
+    'insert rule inet outage out ip daddr 127.0.0.0/8 accept',
   ];
+}
+
+function diversionRules(routes: Parameters<ClientNetwork['divert']>[0], { addresses }: Place): readonly string[] {
+  const rules = routes.map(({ target: { host, port }, relayPort }) => {
+    const hosts = addresses.find((ofNode) => ofNode.includes(host)) ?? [host];
+    const match = `meta skuid != ${SCRIPT_UID} ip daddr { ${hosts.join(', ')} } tcp dport ${port}`;
+    return `add rule ip diversion out ${match} redirect to :${relayPort}`;
+  });
+  return ['add table ip diversion', 'add chain ip diversion out { type nat hook output priority -100; }', ...rules];
+}
+
+/** The rules end with the container. */
+async function runNft(docker: Docker, id: string, { runId, helperImage }: Place, commands: readonly string[]) {
   const options = {
     Image: helperImage,
     ...helperIdentity(runId, 'outage'),

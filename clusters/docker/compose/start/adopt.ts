@@ -106,8 +106,9 @@ export async function adoptCopy(
 /** A client joins every network of the nodes, so that it reaches whichever of their names they announce. */
 function clientPlaceIn({ seats, endpoints, image: helperImage }: StartedCopy, runId: string): ClientPlace {
   const networks = [...new Set(seats.flatMap(({ interfaces }) => interfaces.map(({ network }) => network)))];
+  const addresses = seats.map(({ interfaces }) => interfaces.map(({ address }) => address));
   return {
-    start: (image) => startClientContainer(image, { runId, networks, helperImage }),
+    start: (image) => startClientContainer(image, { runId, networks, helperImage, addresses }),
     inside: (endpoint) => {
       const index = endpoints.findIndex(({ host, port }) => host === endpoint.host && port === endpoint.port);
       const { host, port } = seats[index]?.target ?? endpoint;
