@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { basename } from 'node:path';
 import { isRecord } from '../history/is-record.js';
+import { clientCode } from '../control/native-clients.js';
 import { asClient, builtFile, noteClientFile, reachInScope, reachServed } from './callers.js';
 import { canStart, gateChildren, type ChildGate } from './child-gate.js';
 import { clientFence, overhear } from './client-fence.js';
@@ -172,7 +173,9 @@ function gateNativeModules(): void {
   const load = process.dlopen.bind(process);
   process.dlopen = function hook(...args) {
     const what = `the native module ${basename(args[1])}`;
-    const reach = isHeld || IS_ENCLOSED || SSH_MODULE.test(args[1]) ? undefined : reachServed(hook);
+    const served = SSH_MODULE.test(args[1]) ? undefined : reachServed(hook);
+    clientCode.hasNativeModule ||= served !== undefined;
+    const reach = isHeld || IS_ENCLOSED ? undefined : served;
     if (reach !== undefined && mustFence(what, reach)) hold(what);
     else if (reach !== undefined) looseModule = what;
     load(...args);

@@ -16,7 +16,10 @@ export interface CommandClientParts {
    * if the program can tell its node's role and term.
    */
   readonly operations?: readonly string[];
-  /** Whether the program picks its nodes by itself. If so, findings name a node only if its response does. */
+  /**
+   * Whether the program may pick its nodes by itself, which is assumed if there are several. Findings then name a node
+   * only if its response does.
+   */
   readonly routes?: boolean;
 }
 
@@ -29,7 +32,7 @@ export interface CommandClientParts {
  * @example
  * client: defineCommandClient({ command: ['python3', fileURLToPath(new URL('client.py', import.meta.url))] })
  */
-export function defineCommandClient({ command, operations, routes = false }: CommandClientParts): ClientAdapter {
+export function defineCommandClient({ command, operations, routes }: CommandClientParts): ClientAdapter {
   const byRun = new WeakMap<Run, ClientPrograms>();
   const programsOf = (run: Run): ClientPrograms => {
     const programs = byRun.get(run) ?? new ClientPrograms(command, run);
@@ -43,7 +46,7 @@ export function defineCommandClient({ command, operations, routes = false }: Com
     startMs: (run) => programsOf(run).startMs,
     isProgram: true,
     command,
-    routes: () => routes,
+    routes: ({ cluster }) => routes ?? cluster.nodes.length > 1,
     teardown: async (run) => programsOf(run).end(),
   };
 }

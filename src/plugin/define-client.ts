@@ -57,7 +57,7 @@ export interface ClientParts<C, F extends string = string, Options = unknown> {
   isDefinite?(error: unknown): boolean;
   /**
    * Whether the driver picks its nodes by itself. If so, findings name a node only if it is known to have answered. By
-   * default, faultline finds out by watching the driver's sockets, which it cannot do for a native driver.
+   * default, faultline finds out by watching the driver's sockets. It assumes so of a native driver.
    */
   readonly routes?: boolean;
   /** Whether `txn` and `balances` wait for the call's `pauseMs`, if it has one, after their first read. */
@@ -99,7 +99,7 @@ export function defineClient<C, F extends string, Options = unknown>(
   const worked = new Set<string>();
   /** By the run's ID, because the trial opens some clients with another view of the cluster. */
   const routings = new Map<string, Routing>();
-  const routes = ({ id }: Run<Options>): boolean => parts.routes ?? routings.get(id)?.isSeen ?? false;
+  const routes = ({ id }: Run<Options>): boolean => parts.routes ?? routings.get(id)?.isPossible ?? false;
   const open = async (context: ClientContext, run: Run<Options>, signal: AbortSignal): Promise<Client> => {
     try {
       const connection = await parts.connect(context, run, signal);

@@ -3,6 +3,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Endpoint, Node } from '../control/cluster.js';
 import { defineClient, type ClientParts } from './define-client.js';
+import { clientCode } from '../control/native-clients.js';
 import type { Run } from './system.js';
 
 const never = new AbortController().signal;
@@ -69,6 +70,18 @@ describe('the client of an adapter', () => {
     };
     const write = ({ first, second }: ReturnType<typeof open>, key: string) => (first.write(key), once(second, 'data'));
     expect(await observe(open, write)).toEqual([true, undefined]);
+  });
+
+  it('is assumed to pick its nodes if it is native, and none of its connections can be seen', async () => {
+    clientCode.hasNativeModule = true;
+    onTestFinished(() => void (clientCode.hasNativeModule = false));
+    expect(
+      await observe(
+        () => 'native',
+        async () => undefined,
+      ),
+    ).toEqual([true, undefined]);
+    expect(await observe((nodes) => dial(nodes[0]), ask)).toEqual([false, undefined]);
   });
 
   it('is taken at its word', async () => {

@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import type { Endpoint, Node } from '../control/cluster.js';
+import { clientCode } from '../control/native-clients.js';
 import type { Run } from './system.js';
 import { onSocketWrite, whenConnected } from './socket-writes.js';
 
@@ -29,7 +30,8 @@ const scopes = new AsyncLocalStorage<Scope>();
  */
 export class Routing implements Disposable {
   /** Whether a client has ever talked to a node other than the one that it was given. */
-  isSeen = false;
+  #isSeen = false;
+  #seesSockets = false;
   readonly #calls = new Set<Scope>();
   readonly #nodes = new WeakMap<Socket, readonly Node[]>();
   readonly #stopWrites = onSocketWrite((socket, data) => this.#note(socket, data));
@@ -38,6 +40,11 @@ export class Routing implements Disposable {
 
   constructor(private readonly run: Pick<Run, 'cluster' | 'system'>) {
     subscribe('net.client.socket', this.#onSocket);
+  }
+
+  /** Whether the clients pick their nodes, or might without being seen. */
+  get isPossible(): boolean {
+    return this.#isSeen || (clientCode.hasNativeModule && !this.#seesSockets && this.run.cluster.nodes.length > 1);
   }
 
   [Symbol.dispose](): void {
@@ -79,7 +86,8 @@ export class Routing implements Disposable {
 
   /** `nodes` are those that the connection may lead to. */
   #noteSent({ home }: Scope, calls: readonly Scope[], nodes: readonly Node[]): void {
-    this.isSeen ||= nodes.length > 0 && !nodes.includes(home);
+    this.#seesSockets ||= nodes.length > 0;
+    this.#isSeen ||= nodes.length > 0 && !nodes.includes(home);
     const node = nodes.length === 1 ? nodes[0] : undefined;
     for (const { asked } of calls) if (!asked.includes(node)) asked.push(node);
   }

@@ -118,7 +118,7 @@ export class ClientFileSession {
 
   /** Whether the clients may pick their nodes. A program cannot be watched, but one that needs `primary` does not. */
   get routes(): boolean {
-    if (this.programs === undefined && this.file.program === undefined) return this.routing?.isSeen === true;
+    if (this.programs === undefined && this.file.program === undefined) return this.routing?.isPossible === true;
     return this.nodes.length > 1 && this.file.primary === undefined;
   }
 

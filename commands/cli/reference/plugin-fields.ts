@@ -138,7 +138,8 @@ export const CLIENT_FIELDS: Readonly<Record<keyof ClientParts<unknown>, string>>
     'The operations that change nothing. Any error in one of them counts as a definite failure. Defaults to the ' +
     "workload's read-only operations.",
   routes:
-    "Whether the driver picks its nodes by itself. By default, faultline finds out by watching the driver's sockets.",
+    "Whether the driver picks its nodes by itself. By default, faultline finds out by watching the driver's sockets. " +
+    'It assumes so of a native driver.',
   pauses:
     'Set it to `true` to test [transactions that pause between ' +
     'reads](../guide/transactions.md). If a call has a `pauseMs`, `txn` and `balances` must ' +
