@@ -56,8 +56,8 @@ it('a client file adds to the patterns of a known database, and gets a warning t
   const { logPatterns, ignoredLogPatterns } = describedSystem({ database } as unknown as StoredDeployed, code);
   expect(logPatterns).toEqual(expect.arrayContaining([/^panic: /, 'mine']));
   expect(ignoredLogPatterns).toContainEqual(/planned/);
-  expect(warningsAbout(code, undefined, 'at')).toEqual([expect.stringContaining('--at cannot read the logs')]);
-  expect(warningsAbout(code, undefined, 'compose')).toEqual([]);
+  expect(warningsAbout(code, 'at')).toEqual([expect.stringContaining('--at cannot read the logs')]);
+  expect(warningsAbout(code, 'compose')).toEqual([]);
 });
 
 it.each([[/panic/], [['']], [[/a|/]], [[7]]])('refuses the patterns %o', (logPatterns) => {

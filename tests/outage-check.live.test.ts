@@ -13,11 +13,12 @@ type Operations = Readonly<Record<string, (...args: never[]) => unknown>>;
 
 const { folder, file } = scratchFolder();
 const helper = (name: string): string => join(import.meta.dirname, 'unscripted', name);
-const IMPORTS = `import { failed } from 'faultline'; import { connect as dial } from ${JSON.stringify(helper('driver.mjs'))};`;
+const IMPORTS = `import { failed } from 'faultline';
+  import { connect as dial } from ${JSON.stringify(helper('driver.mjs'))};`;
 const AS_ABORT = `.catch(() => { throw failed('aborted'); })`;
 let count = 0;
 
-/** Starts two correct nodes that share their data, and returns their addresses. It speaks the protocol of the driver. */
+/** Starts two nodes that share their data and speak the protocol of the driver. Returns their addresses. */
 async function startNodes(operationsFor: (socket: Socket) => Operations, test: TestContext): Promise<string> {
   const servers = [1, 2].map(() =>
     createServer({ noDelay: true }, (socket) => {

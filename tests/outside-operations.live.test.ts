@@ -114,8 +114,8 @@ describe('a workload without a trial', () => {
   const EXACT = 'export const balance = async (node, key) => (await sum(node, key)) || null;';
   const DOUBLED = 'export const balance = async (node, key) => 2 * (await sum(node, key)) || null;';
   // The bare workload records each result as it is.
-  const WITH_RESULT = `const plain = transfer;
-    export default { bank: { balance, transfer: (node, key, amount) => plain(node, key, amount).then(() => amount) } };`;
+  const WITH_RESULT = `const echoing = (node, key, amount) => transfer(node, key, amount).then(() => amount);
+    export default { bank: { balance, transfer: echoing } };`;
   const test = async (name: string, source: string, plugin = bare) => {
     const flags = await target(name, `${source}${WITH_RESULT}`, plugin);
     const { stdout, stderr, exitCode } = await faultline(

@@ -118,7 +118,7 @@ async function treatmentOf(cluster: string, like: Name) {
   return {
     plan: { ...plan, cluster: undefined, command, racesNote: unnamed(plan.racesNote), leftOut },
     controls: (['members', 'compact', 'transfer'] as const).filter((name) => system[name] !== undefined),
-    warnings: plan.client === undefined ? [] : warningsAbout(await useCode(plan), undefined, cluster),
+    warnings: plan.client === undefined ? [] : warningsAbout(await useCode(plan), cluster),
     eviction: await planOn(cluster, like, { nemesis: ['terminate/evict'] }).then(() => 'allowed', refusal),
     shell: shellAdvice(plan, 'run', 'n2'),
     cleanup: await cleanupOf(plan),

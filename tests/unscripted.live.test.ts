@@ -153,7 +153,10 @@ describe.concurrent('a client', { timeout: 120_000 }, () => {
   ] as const)('%s', async ([, manner, verdict], { expect }) => {
     const source = `import { defineCommandClient, defineSystem } from 'faultline';
       export default defineSystem({ name: 'mine', workloads: ['seats'], nodes: 1,
-        start: (node) => [process.execPath, ${helper('server.mjs')}, ...Object.values(node.listen('client')).map(String)],
+        start(node) {
+          const { host, port } = node.listen('client');
+          return [process.execPath, ${helper('server.mjs')}, host, String(port)];
+        },
         client: defineCommandClient({ command: [process.execPath, ${helper('program.mjs')}, '${manner}'] }) });`;
     const { exitCode, stderr } = await faultline(
       ...['test', '--plugin', file(`${manner}.mjs`, source), '--plugin', SEATS, '--concurrency', '2'],

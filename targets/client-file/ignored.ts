@@ -13,8 +13,8 @@ type SharedField =
   | ('start' | 'name' | 'status' | 'admin' | 'members' | 'compact' | 'transfer');
 
 /**
- * All the others. The type keeps the list complete. A decisive field bears on the faults or the verdict. A harmless one
- * does not, and its name may be that of a helper.
+ * All the others. The type keeps the list complete. Without a decisive field, the verdict may be wrong. A harmless one
+ * cannot make it so, and its name may be that of a helper.
  */
 const ONLY_IN_SYSTEMS: Readonly<Record<Exclude<keyof SystemDraft, SharedField>, 'decisive' | 'harmless'>> = {
   advice: 'harmless',
@@ -44,7 +44,7 @@ const ONLY_IN_SYSTEMS: Readonly<Record<Exclude<keyof SystemDraft, SharedField>, 
   simulate: 'harmless',
   sqlBegin: 'decisive',
   statusMs: 'decisive',
-  tier: 'decisive',
+  tier: 'harmless',
   workloads: 'harmless',
   workloadsIfNamed: 'harmless',
 };

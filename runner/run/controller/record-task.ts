@@ -8,6 +8,7 @@ import { hasNewCrash } from '../judge/crashes.js';
 import { InterimThread } from '../judge/interim-thread.js';
 import { safetyCheckers, takesPartialHistories } from '../judge/interim.js';
 import { lagCheckers } from '../judge/lag-advice.js';
+import { judgeOpening } from '../judge/opening.js';
 import { termCheckers } from '../judge/term-findings.js';
 import { partsOf } from '../plan/parts.js';
 import { isBuiltInWorkload } from '../../registry/built-ins.js';
@@ -69,7 +70,10 @@ async function recordHere(
   sinks: RecordSinks,
   signal: AbortSignal,
 ): Promise<RunOutcome> {
-  const parts = checkedParts(target, plan);
+  const parts: RunParts = {
+    ...checkedParts(target, plan),
+    judgeOpening: (history) => judgeOpening(target, plan, history),
+  };
   const isChecked = plan.stopsEarly === true && safetyCheckers(target, plan).some(takesPartialHistories);
   await using interim = isChecked ? new InterimThread(plan) : undefined;
   const suspectedLag = suspectedLagOf(target, plan, interim);

@@ -21,7 +21,7 @@ import { termCheckers } from './term-findings.js';
 import { trustedClientCheckers } from './trusted-client.js';
 
 /** The limits of one check. What needs more is left to the final check. */
-const LIMITS = { timeLimitMs: 10_000, memoryLimitBytes: 512 * 1024 ** 2 };
+export const LIMITS = { timeLimitMs: 10_000, memoryLimitBytes: 512 * 1024 ** 2 };
 const LOST_WRITE = { kind: LOST, title: 'lost write' };
 const STALE_AFTER_DELETE = { kind: LATE_DELETE, title: 'stale read' };
 

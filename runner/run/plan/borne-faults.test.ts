@@ -127,7 +127,7 @@ it('changes the members of its own nodes, and judges that as in a copy', async (
   const plan = await onOwnNodes('export const members = { remove(node) {}, add(node) {} };');
   expect(plan.rounds?.map(({ sequence }) => sequence)).toEqual(expect.arrayContaining(['secession', 'failed-join']));
   expect(partsOf(plan).traits.confirmsRemovals).toBe(true);
-  expect(warningsAbout(await useCode(plan), undefined, undefined, true)).toEqual([]);
+  expect(warningsAbout(await useCode(plan), undefined, true)).toEqual([]);
 });
 
 describe('a system that survives one loss at a time', () => {

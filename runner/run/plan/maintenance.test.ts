@@ -70,6 +70,6 @@ it.each([
   [undefined, ['members']],
   ['at', ['members', 'compact', 'transfer']],
 ] as const)('with %s, warns that it ignores %j', async (cluster, names) => {
-  const warnings = warningsAbout(await useCode({ client: await clientWith(CONTROLS) }), undefined, cluster);
+  const warnings = warningsAbout(await useCode({ client: await clientWith(CONTROLS) }), cluster);
   expect(warnings.map((text) => /ignoring (\w+)/.exec(text)?.[1])).toEqual(names);
 });

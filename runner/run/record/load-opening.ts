@@ -11,20 +11,15 @@ import { clients, stagger, timeLimit, type Generator, type GeneratorContext } fr
 import { History } from '../../../src/history/history.js';
 import { DOUBTED_IN_TRIAL, REFUSED_CLIENT } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
-import type { Anomaly } from '../../../src/plugin/checker.js';
 import { recoveryLimitMs } from '../../../src/plugin/limits.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
-import { judge } from '../../registry/built-ins.js';
-import { plannedCheckers } from '../../registry/promised.js';
 import { CHECK_RESULTS, identityOf } from '../../shared/trial-findings.js';
-import { planContext } from '../judge/check-context.js';
 import { nodeOfThread, type Recording } from './recording.js';
 
 const OPERATIONS = 40;
 const BATCH_MS = 2000;
 const RETRY_MS = 250;
-const LIMITS = { timeLimitMs: 10_000, memoryLimitBytes: 512 * 1024 ** 2 };
 
 /** How far the opening has got. */
 interface Progress {
@@ -32,7 +27,7 @@ interface Progress {
   readonly events: Op[];
 }
 
-/** Returns what is left of the workload's generator. Throws a usage error if calls keep failing or results are wrong. */
+/** Returns what is left of the generator. Throws a usage error if calls keep failing or results are wrong. */
 export async function playOpening(recording: Recording, work: Generator): Promise<Generator> {
   const { run, loadOver } = recording;
   const progress: Progress = { rest: work, events: [] };
@@ -45,7 +40,7 @@ export async function playOpening(recording: Recording, work: Generator): Promis
       refuse(recording, `${failure.f} failed every time: ${failure.error?.message ?? failure.error?.code}`);
     await run.clock.sleep(RETRY_MS);
   }
-  if (recording.goesOn) await judgeOpening(recording, History.from(progress.events));
+  if (recording.goesOn) await checkResults(recording, History.from(progress.events));
   return progress.rest;
 }
 
@@ -101,20 +96,12 @@ function patienceMs({ run, livenessBoundMs }: Recording, events: readonly Op[]):
 }
 
 /** A checker may miss the final reads, so a finding that need not stand is only noted for the final check. */
-async function judgeOpening(recording: Recording, history: History): Promise<void> {
-  const { plan, parts, recorder } = recording;
-  const checkers = plannedCheckers(parts.workload, plan).filter(({ judges }) => judges === 'safety');
-  // The final check reports an error of a checker, with its remedy.
-  const judgement = await judge(checkers, history, { ...LIMITS, ...planContext(plan, []) }).catch(() => undefined);
-  const doubted: Anomaly[] = [];
-  for (const [index, outcome] of (judgement?.outcomes ?? []).entries()) {
-    if (outcome.status !== 'judged' || outcome.result.valid !== false) continue;
-    const { anomalies } = outcome.result;
-    const proof = anomalies.find((finding) => checkers[index]?.stands?.(finding));
-    if (proof !== undefined) refuse(recording, proof.brief ?? proof.message);
-    doubted.push(...anomalies);
-  }
-  if (doubted.length > 0) recorder.note('runner', DOUBTED_IN_TRIAL, doubted.map(identityOf));
+async function checkResults(recording: Recording, history: History): Promise<void> {
+  const findings = (await recording.parts.judgeOpening?.(history)) ?? [];
+  const proof = findings.find(({ stands }) => stands)?.finding;
+  if (proof !== undefined) refuse(recording, proof.brief ?? proof.message);
+  const doubted = findings.map(({ finding }) => identityOf(finding));
+  if (doubted.length > 0) recording.recorder.note('runner', DOUBTED_IN_TRIAL, doubted);
 }
 
 function refuse({ recorder }: Recording, finding: string): never {

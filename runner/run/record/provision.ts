@@ -5,11 +5,12 @@ import { declaredOwnership, ownershipOf, withOwnership } from '../../../src/cont
 import type { ClusterProvider, SimulationRequest } from '../../../src/control/provider.js';
 import { tierOf } from '../../../src/control/tiers.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
+import type { History } from '../../../src/history/history.js';
 import { FILE_ERROR_KIND } from '../../../src/history/file-errors.js';
 import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { TraceEvent } from '../../../src/history/trace.js';
-import type { Checker, HistoryMonitor } from '../../../src/plugin/checker.js';
+import type { Anomaly, Checker, HistoryMonitor } from '../../../src/plugin/checker.js';
 import { needsOf, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System, Run } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
@@ -61,6 +62,8 @@ export interface RunParts {
   readonly provesCrash?: (log: EventLog) => boolean;
   /** Checks the history during the load: see `InterimCheck`. */
   readonly interim?: InterimJudge;
+  /** Judges the operations with which a client is tried: see `playOpening`. */
+  readonly judgeOpening?: (history: History) => Promise<readonly OpeningFinding[]>;
   /** Set for a run that is stored, and may be long. */
   readonly room?: Pick<RoomWatch, 'shortage'>;
   readonly hasPluginWorkload?: boolean;
@@ -82,6 +85,12 @@ export interface InterimJudge {
   observe(op: Op): void;
   /** `isAudited` says that the history ends with a whole audit. */
   check(isAudited: boolean): Promise<InterimViolation | undefined>;
+}
+
+export interface OpeningFinding {
+  readonly finding: Anomaly;
+  /** Whether no later event can undo it. */
+  readonly stands: boolean;
 }
 
 export interface InterimViolation {
