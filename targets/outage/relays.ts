@@ -19,7 +19,7 @@ export interface RelayedOutage extends Outage {
 }
 
 export interface Relays extends Omit<RelayedOutage, 'open'> {
-  /** The run, with nodes whose addresses are those of their relays. */
+  /** The run, with nodes whose addresses are those of their relays, unless the real ones are diverted there. */
   readonly run: Run;
   /** The node of that run which stands for a real one. */
   moved(node: Node): Node;
@@ -80,6 +80,8 @@ export async function openRelays(run: Run, place = IN_THREAD): Promise<Relays> {
   const isAirtight = (await place.divert?.(routes)) === true;
   let isolation: Promise<void> | undefined;
   const nodes = cluster.nodes.map((node) => {
+    // A client may combine the port that it gets with a name of its own choice.
+    if (isAirtight) return node;
     const endpoint: Node['endpoint'] = (name) => {
       const port = numbers[ports.findIndex((each) => each.node === node && each.name === name)];
       return port === undefined ? node.endpoint(name) : { host: HOST, port };
