@@ -11,17 +11,20 @@ const MSG_CMSG_CLOEXEC = 0x40000000;
 /** The level SOL_SOCKET and the type SCM_RIGHTS of a control message. See cmsg(3). */
 const RIGHTS = (1n << 32n) | 1n;
 const RIGHTS_BYTES = 20;
+const SIG_SETMASK = 2;
+const SIGNAL_SET_BYTES = 128;
 const MAX_MESSAGE_BYTES = 1024;
 
 const library = new DynamicLibrary(null);
 const SIGNATURE = { arguments: Array.from({ length: 5 }, () => 'uint64' as const), return: 'int32' as const };
 const functions = new Map<string, (...words: bigint[]) => number>();
-/** The buffers that a structure points to, which must live as long as it does. */
-const pinned = new WeakMap<Buffer, readonly Word[]>();
+/** The buffers that a structure or the latest call of a function points to, which must not be collected. */
+const pinned = new WeakMap<object, readonly Word[]>();
 
 /** Calls a function of the C library. A buffer stands for its address. */
 export function call(name: string, ...args: readonly Word[]): number {
   const native = functions.getOrInsertComputed(name, () => library.getFunction(name, SIGNATURE));
+  pinned.set(native, args);
   return native(...SIGNATURE.arguments.map((_, index) => wordOf(args[index] ?? 0)));
 }
 
@@ -30,6 +33,11 @@ export function struct(...fields: readonly Word[]): Buffer {
   const bytes = Buffer.from(BigUint64Array.from(fields, wordOf).buffer);
   pinned.set(bytes, fields);
   return bytes;
+}
+
+/** Sets which signals this thread blocks. */
+export function blockSignals(which: 'all' | 'none'): void {
+  call('pthread_sigmask', SIG_SETMASK, Buffer.alloc(SIGNAL_SET_BYTES, which === 'all' ? 0xff : 0), 0);
 }
 
 export function cString(text: string): Buffer {

@@ -2,15 +2,13 @@
 import { writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { installFilter } from './filter.js';
-import { call, cString, openSocket, send, struct } from './kernel.js';
+import { blockSignals, call, cString, openSocket, send, struct } from './kernel.js';
 import { LAUNCH_VARIABLE, type Launch } from './messages.js';
 import { signUp } from './router.js';
 
 const CANNOT_START = 127;
 const F_SETFD = 2;
 const SIG_DFL = 0;
-const SIG_SETMASK = 2;
-const SIGNAL_SET_BYTES = 128;
 
 const { [LAUNCH_VARIABLE]: text = '', ...own } = process.env;
 const { channel, node, argv, env } = JSON.parse(text) as Launch;
@@ -35,7 +33,7 @@ function hand(source: 'router' | 'listener', descriptor: number | undefined): bo
 function becomeProgram(): void {
   for (const descriptor of [0, 1, 2]) call('fcntl', descriptor, F_SETFD, 0);
   for (const signal of [constants.signals.SIGPIPE, constants.signals.SIGXFSZ]) call('signal', signal, SIG_DFL);
-  call('sigprocmask', SIG_SETMASK, Buffer.alloc(SIGNAL_SET_BYTES), 0);
+  blockSignals('none');
   if (env['PATH'] !== undefined) process.env['PATH'] = env['PATH'];
   const marks = Object.entries(own).filter(([name]) => name.startsWith('FAULTLINE_'));
   const variables = Object.entries({ ...env, ...Object.fromEntries(marks) }).map((entry) => entry.join('='));

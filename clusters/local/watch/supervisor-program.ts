@@ -5,7 +5,7 @@
 import { parentPort, receiveMessageOnPort, workerData, type MessagePort } from 'node:worker_threads';
 import { actOf } from './acts.js';
 import { answerQuickly, resumeCall, takeCall, type SuspendedCall } from './filter.js';
-import { call, openSocket, receive } from './kernel.js';
+import { blockSignals, call, openSocket, receive } from './kernel.js';
 import type { Channel, Report } from './messages.js';
 import { takeRouted } from './router.js';
 
@@ -18,6 +18,7 @@ interface Source {
 }
 
 const POLLIN = 1;
+const POLLHUP = 0x10;
 /** The thread can end only between two waits. */
 const WAIT_MS = 100;
 const NO_FILTER = 'the filter for system calls does not work here';
@@ -27,13 +28,15 @@ const door = openSocket('datagram', 'bind', channel.name);
 if (door === undefined) throw new Error('no Unix socket can be opened');
 /** By descriptor. */
 const sources = new Map<number, Source>();
+// An answer that a signal interrupted would leave its call suspended for good.
+blockSignals('all');
 parentPort?.postMessage('ready');
 while (receiveMessageOnPort(reports) === undefined) {
   for (const [descriptor, events] of waitFor([door, ...sources.keys()])) {
     const source = sources.get(descriptor);
     if (source === undefined) admit(door);
-    else if (events === POLLIN) serve(descriptor, source);
-    else release(descriptor);
+    else if ((events & POLLHUP) !== 0) release(descriptor);
+    else if ((events & POLLIN) !== 0) serve(descriptor, source);
   }
 }
 for (const descriptor of [door, ...sources.keys()]) release(descriptor);
