@@ -122,9 +122,9 @@ it.skipIf(process.platform !== 'linux').concurrent(
   async () => {
     const adapter = fileURLToPath(new URL('gossip/native-adapter.mjs', import.meta.url));
     const argv = [...SYSTEM.with(1, adapter), '-o', 'pokes=n1', '--nemesis', 'partition', '--time', '5s'];
-    const { exitCode, stderr, results } = await runTest('pokes', argv);
+    const { exitCode, stderr, results, history } = await runTest('pokes', argv);
     expect([exitCode, results.troubles], stderr).toEqual([2, []]);
-    expect(results.cause).toMatch(/^n\d is connected to n1 at 127\.0\.0\.1:\d+/);
+    expect(history).toMatch(/"detours":\[\{"from":"n\d","to":"n1","address":"127\.0\.0\.1:\d+"/);
   },
 );
 
