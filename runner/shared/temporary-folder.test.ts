@@ -9,7 +9,8 @@ import { temporaryFolder } from './temporary-folder.js';
 it.skipIf(process.platform === 'win32')('is removed when its process is killed', async () => {
   using scripts = temporaryFolder('faultline-test-');
   const outfile = join(scripts.path, 'folder.mjs');
-  await build({ entryPoints: [new URL('temporary-folder.ts', import.meta.url).pathname], outfile });
+  const entryPoints = [new URL('temporary-folder.ts', import.meta.url).pathname];
+  await build({ entryPoints, outfile, bundle: true, platform: 'node', format: 'esm' });
   const main = join(scripts.path, 'main.mjs');
   const script = `console.log((await import('./folder.mjs')).temporaryFolder('faultline-test-').path);`;
   writeFileSync(main, `${script} setInterval(() => {}, 1000);`);
