@@ -63,17 +63,6 @@ describe('a job that status 202 promises', { timeout: 120_000 }, () => {
   });
 });
 
-it('asks whether calls at once may share a number', { timeout: 120_000 }, async () => {
-  const { code, text } = await tested(`export const settleMs = 5000;
-    export const tests = { payments: {
-      actions: { pay: (api, id) => api.post('/pay/' + id) },
-      read: (api, id) => api.get('/payments/' + id),
-    } };`);
-  expect(code, text).toBe(254);
-  expect(text).toContain('two calls of pay at once left equal values in [].batch');
-  expect(text).toContain('add ignore: ["[].batch"]');
-});
-
 describe('an action that reads before it writes', { timeout: 120_000 }, () => {
   const levels = (path: string): string => `export const settleMs = 1000;
     export const tests = { levels: {

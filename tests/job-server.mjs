@@ -1,4 +1,4 @@
-// A small web application with background jobs and batches. The words in BUGS switch its bugs on. It prints its port.
+// A small web application with background jobs. The words in BUGS switch its bugs on. It prints its port.
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -8,7 +8,6 @@ const JOB_MS = Number(process.env.JOB_MS ?? 20);
 const RACE_MS = 100;
 
 const customers = new Map();
-let batches = 0;
 
 const routes = {
   async balance(customer, account) {
@@ -51,20 +50,11 @@ const routes = {
     customer.level = level + 1;
     return [200];
   },
-  payments: (customer) => [200, customer.payments],
-  async pay(customer) {
-    // The payments that arrive while a batch is open join it.
-    const batch = (customer.batch ??= ++batches);
-    await sleep(RACE_MS);
-    if (customer.batch === batch) delete customer.batch;
-    customer.payments.push({ batch });
-    return [201];
-  },
 };
 
 const server = createServer(async (request, response) => {
   const [, route, name, detail] = request.resume().url.split('/');
-  const fresh = { checking: 50, savings: 50, orders: [], payments: [], level: 0 };
+  const fresh = { checking: 50, savings: 50, orders: [], level: 0 };
   if (!customers.has(name)) customers.set(name, fresh);
   const [status, body = {}] = Object.hasOwn(routes, route) ? await routes[route](customers.get(name), detail) : [404];
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));

@@ -329,20 +329,13 @@ describe('values that vary', () => {
     return judged(references, suspects, setting);
   }
 
-  it('must be distinct if they are the ids of items', async () => {
-    expect(await judgedWith(numbers, [7, 7], { field: 'id' })).toMatchObject({
+  it('must be distinct if they are in every serial round', async () => {
+    expect(await judgedWith(numbers, [7, 7])).toMatchObject({
       verdict: 'invalid',
       broken: 'serial',
-      text: 'two calls of a at once left a state that no serial order gives ([].id)',
-      states: { columns: [{ name: '[].id', cells: ['7, 7 (equal)', '1000, 1001 (distinct)'] }] },
+      text: 'two calls of a at once left a state that no serial order gives ([].number)',
+      states: { columns: [{ name: '[].number', cells: ['7, 7 (equal)', '1000, 1001 (distinct)'] }] },
       compared: { varying: [] },
-    });
-  });
-
-  it('lead to a question if other ones are equal only after calls at once', async () => {
-    await expect(judgedWith(numbers, [7, 7])).rejects.toMatchObject({
-      message: expect.stringContaining('two calls of a at once left equal values in [].number') as string,
-      hint: expect.stringContaining('ignore: ["[].number"]') as string,
     });
     expect(await judgedWith(numbers, [8, 7])).toMatchObject({ verdict: 'valid', compared: { varying: ['[].number'] } });
     expect((await judgedWith(numbers, [7, 7], { ignore: ['[].number'] })).verdict).toBe('valid');
@@ -357,7 +350,7 @@ describe('values that vary', () => {
   it('are compared although the race has given one value to serial rounds that overlap', async () => {
     const change = (round: Round, i: number): Round =>
       i === 1 ? { ...round, atS: startS(0), states: [[{ number: 1000 }, { number: 1003 }]] } : round;
-    await expect(judgedWith(numbers, [7, 7], { change })).rejects.toThrow('left equal values');
+    expect((await judgedWith(numbers, [7, 7], { change })).verdict).toBe('invalid');
   });
 
   it.each<[string, Case]>([
@@ -391,26 +384,6 @@ describe('values that vary', () => {
   ])('may be equal if %s', async (_, draw, options = {}) => {
     const [value] = draw(49, 1);
     expect((await judgedWith(draw, [value, value], options)).verdict).toBe('valid');
-  });
-});
-
-describe('a number that each round counts for itself', () => {
-  const listOf = (...values: readonly number[]) => values.map((number) => ({ number }));
-  const start = [...serial('', [], 2), ...serial('a1', listOf(1), 2)];
-  const races = (...values: readonly number[]) => Array.from({ length: 10 }, () => race('a1|a1', listOf(...values)));
-
-  it('leads to a question if calls at once share it', async () => {
-    await expect(judged([...start, ...serial('a1 a1', listOf(1, 2))], races(1, 1))).rejects.toThrow(
-      'left equal values',
-    );
-  });
-
-  it.each([
-    ['an item is lost', 'a1 a1', [1, 2], [1]],
-    ['an item is doubled', 'a1 a1', [1], [1, 1]],
-    ['each serial order refuses one call', 'a1 a1=409', [1, 2], [1, 1]],
-  ])('fails if %s', async (_, calls, inTurn, atOnce) => {
-    expect((await judged([...start, ...serial(calls, listOf(...inTurn))], races(...atOnce))).verdict).toBe('invalid');
   });
 });
 

@@ -12,7 +12,6 @@ import type { Course } from '../unreadable.js';
 import { isClientRace, questionAboutClientRace, wordsOfClientRace } from './client-races.js';
 import { blindnessOf, doubtAbout, gapAboutUnseenJobs, outageIn, warningsAboutComparison } from './gaps.js';
 import { mayBeRecord, questionAboutRecords } from './records.js';
-import { mayBeBatch, questionAboutBatch, wordsOfBatch } from './shared-values.js';
 import { adviceAboutStates, wrongStateOf, type WrongState } from './wrong-state.js';
 
 type Compared = NonNullable<TestResult['compared']>;
@@ -74,14 +73,10 @@ function doubtIn(finding: Finding, all: readonly Finding[], comparison: Comparis
   const { references } = comparison;
   if (isClientRace(finding))
     return { text: wordsOfClientRace(finding), question: questionAboutClientRace(finding, references) };
-  if (mayBeRecord(finding, references)) {
-    const others = all.filter((other) => other !== finding && mayBeRecord(other, references));
-    const text = 'calls at once changed a field that no serial order changes, which may be intended';
-    return { text, question: questionAboutRecords([finding, ...others], references) };
-  }
-  if (!mayBeBatch(finding, comparison)) return undefined;
-  const text = `${wordsOfBatch(finding, references)}, and that may be intended`;
-  return { text, question: questionAboutBatch(finding, references) };
+  if (!mayBeRecord(finding, references)) return undefined;
+  const others = all.filter((other) => other !== finding && mayBeRecord(other, references));
+  const text = 'calls at once changed a field that no serial order changes, which may be intended';
+  return { text, question: questionAboutRecords([finding, ...others], references) };
 }
 
 /** A scenario counts as played if its calls have overlapped, and the round could be compared. */
