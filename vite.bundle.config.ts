@@ -116,6 +116,8 @@ const EXTERNAL = Object.keys(manifest.dependencies).filter((name) => !BUNDLED.in
 const CHUNKS = [
   { name: 'base', test: /\/dist\/src\/(errors\.js|text\.js|history\/|time\/)/ },
   { name: 'control', test: /\/dist\/src\/control\/(ownership|tiers)\.js$/ },
+  // Each start of a local node loads it, and should load little else.
+  { name: 'libc', test: /\/dist\/src\/fence\/libc\.js$/ },
   { name: 'secrets', test: /\/dist\/src\/secrets\// },
   {
     name: 'cli',

@@ -14,6 +14,7 @@ export { shareOfEachTier, tiersBeside, storingTiers, tierOf } from './control/ti
 export * from './control/wrong-guess.js';
 export { hintOf } from './errors.js';
 export * from './fence/kernel-fence.js';
+export * as libc from './fence/libc.js';
 export * from './fence/own-work.js';
 export * from './fence/permissions.js';
 export * from './fence/places.js';

@@ -1,9 +1,9 @@
 /** Reads from a suspended system call what its process is about to do. */
 import { closeSync, openSync, readlinkSync, readSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute } from 'node:path';
+import { libc } from '../../../src/internal.js';
 import { tryOr } from '../../shared/fallback.js';
 import type { SuspendedCall } from './filter.js';
-import { AF_UNIX, call, cString } from './kernel.js';
 import type { Act, TcpAddress, UnixAddress } from './messages.js';
 
 const AF_INET = 2;
@@ -33,7 +33,7 @@ function read({ thread, name, args }: SuspendedCall): Act | undefined {
   if (name === 'listen') return { kind: 'listen', inode };
   const [pointer = 0n, length = 0n] = args.slice(name === 'sendto' ? 4 : 1);
   const address = memoryOf(thread, pointer, Math.min(Number(BigInt.asUintN(32, length)), ADDRESS_BYTES));
-  const at = address.readUInt16LE(0) === AF_UNIX ? unixAddress(thread, address) : tcpAddress(socket, address);
+  const at = address.readUInt16LE(0) === libc.AF_UNIX ? unixAddress(thread, address) : tcpAddress(socket, address);
   return at && { kind: name === 'bind' ? 'bind' : 'connect', inode, at };
 }
 
@@ -88,7 +88,8 @@ function memoryOf(thread: number, pointer: bigint, length: number): Buffer {
 
 function attributeOf(path: string, name: string): string {
   const value = Buffer.alloc(ADDRESS_BYTES);
-  return value.toString('latin1', 0, Math.max(0, call('getxattr', cString(path), cString(name), value, value.length)));
+  const length = libc.call('getxattr', libc.cString(path), libc.cString(name), value, value.length);
+  return value.toString('latin1', 0, Math.max(0, length));
 }
 
 function textOf(bytes: Buffer): string {

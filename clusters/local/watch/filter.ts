@@ -1,5 +1,5 @@
 /** A seccomp filter that suspends a few system calls until a supervisor has seen them. See seccomp_unotify(2). */
-import { call, struct } from './kernel.js';
+import { libc } from '../../../src/internal.js';
 
 /** A system call that waits for the supervisor. */
 export interface SuspendedCall {
@@ -29,13 +29,7 @@ const NOTIFY = instruction(RETURN, 0x7fc00000);
 /** The lengths of no address, and of `sockaddr_in`, `sockaddr_in6` and `sockaddr_storage`. */
 const INTERNET_LENGTHS = [0, 16, 28, 128];
 
-const SET_NO_NEW_PRIVS = 38;
 const GET_NO_NEW_PRIVS = 39;
-const SET_MODE_FILTER = 1;
-/** TSYNC, SPEC_ALLOW, NEW_LISTENER and TSYNC_ESRCH of seccomp(2), which together need Linux 5.7. */
-const FLAGS = 1 | 4 | 8 | 16;
-/** With this flag of Linux 5.19, a signal does not interrupt a call that the supervisor has received. */
-const WAIT_KILLABLE = 32;
 const RECEIVE = 0xc0502100;
 const SEND = 0xc0182101;
 const SET_FLAGS = 0x40082104;
@@ -49,20 +43,20 @@ const NOTIFICATION_BYTES = 80;
  */
 export function installFilter(): number | undefined {
   const listener = load([]);
-  if (listener !== undefined || call('prctl', GET_NO_NEW_PRIVS, 0, 0, 0) === 1) return listener;
-  call('prctl', SET_NO_NEW_PRIVS, 1, 0, 0);
+  if (listener !== undefined || libc.call('prctl', GET_NO_NEW_PRIVS, 0, 0, 0) === 1) return listener;
+  libc.giveUpPrivileges();
   return load(process.geteuid?.() === 0 ? [] : [calls.execve]);
 }
 
 /** Lets the supervisor run on the processor of the caller, which Linux 6.6 offers. */
 export function answerQuickly(listener: number): void {
-  call('ioctl', listener, SET_FLAGS, SYNC_WAKE_UP);
+  libc.call('ioctl', listener, SET_FLAGS, SYNC_WAKE_UP);
 }
 
 /** Returns undefined if a signal has interrupted the call meanwhile. */
 export function takeCall(listener: number): SuspendedCall | undefined {
   const bytes = Buffer.alloc(NOTIFICATION_BYTES);
-  if (call('ioctl', listener, RECEIVE, bytes) !== 0) return undefined;
+  if (libc.call('ioctl', listener, RECEIVE, bytes) !== 0) return undefined;
   return {
     id: bytes.readBigUInt64LE(0),
     thread: bytes.readUInt32LE(8),
@@ -72,7 +66,7 @@ export function takeCall(listener: number): SuspendedCall | undefined {
 }
 
 export function resumeCall(listener: number, { id }: SuspendedCall): void {
-  call('ioctl', listener, SEND, struct(id, 0, CONTINUE));
+  libc.call('ioctl', listener, SEND, libc.struct(id, 0, CONTINUE));
 }
 
 function load(further: readonly number[]): number | undefined {
@@ -89,11 +83,7 @@ function load(further: readonly number[]): number | undefined {
     ...INTERNET_LENGTHS.flatMap((length) => returnIf(length, ALLOW)),
     NOTIFY,
   ];
-  const program = struct(code.length, Buffer.concat(code));
-  return [FLAGS | WAIT_KILLABLE, FLAGS]
-    .values()
-    .map((flags) => call('syscall', seccomp, SET_MODE_FILTER, flags, program))
-    .find((result) => result >= 0);
+  return libc.loadFilter(seccomp, Buffer.concat(code));
 }
 
 function returnIf(value: number, result: Buffer): readonly Buffer[] {

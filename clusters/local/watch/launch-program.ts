@@ -1,8 +1,8 @@
 /** Puts itself under the filter, hands that to the supervisor, and then turns into the node's program. */
 import { writeSync } from 'node:fs';
 import { constants } from 'node:os';
+import { libc } from '../../../src/internal.js';
 import { installFilter } from './filter.js';
-import { blockSignals, call, cString, openSocket, send, struct } from './kernel.js';
 import { LAUNCH_VARIABLE, type Launch } from './messages.js';
 import { signUp } from './router.js';
 
@@ -12,7 +12,7 @@ const SIG_DFL = 0;
 
 const { [LAUNCH_VARIABLE]: text = '', ...own } = process.env;
 const { channel, node, argv, env } = JSON.parse(text) as Launch;
-const door = openSocket('datagram', 'connect', channel.name) ?? fail();
+const door = libc.openSocket('datagram', 'connect', channel.name) ?? fail();
 if (submit()) becomeProgram();
 // This process may have given up privileges for nothing, so it waits for the watch to replace it.
 else setInterval(() => undefined, 60_000);
@@ -25,19 +25,24 @@ function submit(): boolean {
 }
 
 function hand(source: 'router' | 'listener', descriptor: number | undefined): boolean {
-  if (!send(door, `${channel.password} ${node} ${source}`, descriptor)) fail();
+  if (!libc.send(door, `${channel.password} ${node} ${source}`, descriptor)) fail();
   return descriptor !== undefined;
 }
 
 /** Undoes what Node.js has set up for itself. `process.execve` would neither search the PATH nor run plain scripts. */
 function becomeProgram(): void {
-  for (const descriptor of [0, 1, 2]) call('fcntl', descriptor, F_SETFD, 0);
-  for (const signal of [constants.signals.SIGPIPE, constants.signals.SIGXFSZ]) call('signal', signal, SIG_DFL);
-  blockSignals('none');
+  for (const descriptor of [0, 1, 2]) libc.call('fcntl', descriptor, F_SETFD, 0);
+  for (const signal of [constants.signals.SIGPIPE, constants.signals.SIGXFSZ]) libc.call('signal', signal, SIG_DFL);
+  libc.blockSignals('none');
   if (env['PATH'] !== undefined) process.env['PATH'] = env['PATH'];
   const marks = Object.entries(own).filter(([name]) => name.startsWith('FAULTLINE_'));
   const variables = Object.entries({ ...env, ...Object.fromEntries(marks) }).map((entry) => entry.join('='));
-  call('execvpe', cString(argv[0]), struct(...argv.map(cString), 0), struct(...variables.map(cString), 0));
+  libc.call(
+    'execvpe',
+    libc.cString(argv[0]),
+    libc.struct(...argv.map(libc.cString), 0),
+    libc.struct(...variables.map(libc.cString), 0),
+  );
   fail();
 }
 

@@ -3,12 +3,12 @@
  * nodes inherit that filter, so their calls must come from its router. See src/fence/fence-supervisor/router.py.
  */
 import { statSync, writeSync } from 'node:fs';
+import { libc } from '../../../src/internal.js';
 import type { SuspendedCall } from './filter.js';
-import { openSocket, receive } from './kernel.js';
 
 /** Returns a socket at which the calls of this process or of its descendants arrive, if its parent has a router. */
 export function signUp(whose: 'own' | 'descendants'): number | undefined {
-  const socket = openSocket(
+  const socket = libc.openSocket(
     'seqpacket',
     'connect',
     `faultline-router-${statSync('/proc/self/ns/pid').ino}-${process.ppid}`,
@@ -19,7 +19,7 @@ export function signUp(whose: 'own' | 'descendants'): number | undefined {
 
 /** Reads the router's next message. The first one brings the descriptor at which calls are answered. */
 export function takeRouted(socket: number): SuspendedCall | number | undefined {
-  const { text = '', descriptor } = receive(socket) ?? {};
+  const { text = '', descriptor } = libc.receive(socket) ?? {};
   if (descriptor !== undefined || text === '') return descriptor;
   const exactly = (_: string, value: unknown, context?: { readonly source?: string }): unknown =>
     typeof value === 'number' ? BigInt(context?.source ?? value) : value;

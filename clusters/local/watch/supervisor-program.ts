@@ -3,9 +3,9 @@
  * thread never delays a node. Any message to it ends it.
  */
 import { parentPort, receiveMessageOnPort, workerData, type MessagePort } from 'node:worker_threads';
+import { libc } from '../../../src/internal.js';
 import { actOf } from './acts.js';
 import { answerQuickly, resumeCall, takeCall, type SuspendedCall } from './filter.js';
-import { blockSignals, call, openSocket, receive } from './kernel.js';
 import type { Channel, Report } from './messages.js';
 import { takeRouted } from './router.js';
 
@@ -24,12 +24,12 @@ const WAIT_MS = 100;
 const NO_FILTER = 'the filter for system calls does not work here';
 
 const { channel, reports } = workerData as { readonly channel: Channel; readonly reports: MessagePort };
-const door = openSocket('datagram', 'bind', channel.name);
+const door = libc.openSocket('datagram', 'bind', channel.name);
 if (door === undefined) throw new Error('no Unix socket can be opened');
 /** By descriptor. */
 const sources = new Map<number, Source>();
 // An answer that a signal interrupted would leave its call suspended for good.
-blockSignals('all');
+libc.blockSignals('all');
 parentPort?.postMessage('ready');
 while (receiveMessageOnPort(reports) === undefined) {
   for (const [descriptor, events] of waitFor([door, ...sources.keys()])) {
@@ -44,14 +44,14 @@ for (const descriptor of [door, ...sources.keys()]) release(descriptor);
 /** Returns the descriptors that have events, each with those. See poll(2). */
 function waitFor(descriptors: readonly number[]): readonly (readonly [number, number])[] {
   const list = Buffer.from(Int32Array.from(descriptors.flatMap((descriptor) => [descriptor, POLLIN])).buffer);
-  call('poll', list, descriptors.length, WAIT_MS);
+  libc.call('poll', list, descriptors.length, WAIT_MS);
   return descriptors
     .map((descriptor, index) => [descriptor, list.readUInt16LE(8 * index + 6)] as const)
     .filter(([, events]) => events !== 0);
 }
 
 function admit(socket: number): void {
-  const { text = '', descriptor } = receive(socket) ?? {};
+  const { text = '', descriptor } = libc.receive(socket) ?? {};
   const [password, node = '', kind] = text.split(' ');
   if (password !== channel.password) {
     if (descriptor !== undefined) release(descriptor);
@@ -84,5 +84,5 @@ function report(message: Report): void {
 function release(descriptor: number): void {
   const listener = sources.get(descriptor)?.listener;
   sources.delete(descriptor);
-  for (const each of new Set([descriptor, listener ?? descriptor])) call('close', each);
+  for (const each of new Set([descriptor, listener ?? descriptor])) libc.call('close', each);
 }

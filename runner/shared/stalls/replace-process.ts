@@ -1,7 +1,7 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Libc } from '../../../src/fence/process-fence.js';
+import { call, cString, struct } from '../../../src/fence/libc.js';
 import type { Start } from './protocol.js';
 import { LEGACY_VARIABLE, type Legacy } from './succession.js';
 
@@ -9,17 +9,15 @@ const STANDARD_STREAMS = [0, 1, 2];
 
 /** Replaces this process with its successor, and returns only if that fails. `process.execve` needs the main thread. */
 export function replaceProcess({ argv, environment }: Start, legacy: Legacy): void {
-  const libc = new Libc();
   const path = join(mkdtempSync(join(tmpdir(), 'faultline-legacy-')), 'legacy.json');
   writeFileSync(path, JSON.stringify(legacy));
   // Node.js marks them to be closed at this point, and a copy has no such mark.
   for (const stream of STANDARD_STREAMS) {
-    const copy = libc.call('dup', stream);
-    libc.call('dup2', copy, stream);
-    libc.call('close', copy);
+    const copy = call('dup', stream);
+    call('dup2', copy, stream);
+    call('close', copy);
   }
-  const string = (text: string): Buffer => Buffer.from(`${text}\0`);
-  const strings = (texts: readonly string[]): Buffer => libc.struct(...texts.map(string), 0);
+  const strings = (texts: readonly string[]): Buffer => struct(...texts.map(cString), 0);
   const variables = Object.entries({ ...environment, [LEGACY_VARIABLE]: path }).map((pair) => pair.join('='));
-  libc.call('execve', string(process.execPath), strings(argv), strings(variables));
+  call('execve', cString(process.execPath), strings(argv), strings(variables));
 }

@@ -1,5 +1,5 @@
-/** The system calls that Node.js has no function for, on a 64-bit Linux. Only the watch's own programs load this. */
-import { DynamicLibrary, getRawPointer } from 'node:ffi';
+/** The system calls that Node.js has no function for, on a 64-bit Linux. */
+import type * as Ffi from 'node:ffi';
 
 type Word = number | bigint | Buffer;
 
@@ -14,8 +14,16 @@ const RIGHTS_BYTES = 20;
 const SIG_SETMASK = 2;
 const SIGNAL_SET_BYTES = 128;
 const MAX_MESSAGE_BYTES = 1024;
+const SET_NO_NEW_PRIVS = 38;
+const SET_MODE_FILTER = 1;
+/** TSYNC, SPEC_ALLOW, NEW_LISTENER and TSYNC_ESRCH of seccomp(2), which together need Linux 5.7. */
+const ALL_THREADS_WITH_LISTENER = 0b11101;
+/** With this flag of Linux 5.19, a signal does not interrupt a call that the supervisor has received. */
+const WAIT_KILLABLE = 32;
+const INSTRUCTION_BYTES = 8;
 
-const library = new DynamicLibrary(null);
+let loadedFfi: typeof Ffi | undefined;
+let library: Ffi.DynamicLibrary | undefined;
 const SIGNATURE = { arguments: Array.from({ length: 5 }, () => 'uint64' as const), return: 'int32' as const };
 const functions = new Map<string, (...words: bigint[]) => number>();
 /** The buffers that a structure or the latest call of a function points to, which must not be collected. */
@@ -23,7 +31,8 @@ const pinned = new WeakMap<object, readonly Word[]>();
 
 /** Calls a function of the C library. A buffer stands for its address. */
 export function call(name: string, ...args: readonly Word[]): number {
-  const native = functions.getOrInsertComputed(name, () => library.getFunction(name, SIGNATURE));
+  const loaded = (library ??= new (ffi().DynamicLibrary)(null));
+  const native = functions.getOrInsertComputed(name, () => loaded.getFunction(name, SIGNATURE));
   pinned.set(native, args);
   return native(...SIGNATURE.arguments.map((_, index) => wordOf(args[index] ?? 0)));
 }
@@ -33,6 +42,23 @@ export function struct(...fields: readonly Word[]): Buffer {
   const bytes = Buffer.from(BigUint64Array.from(fields, wordOf).buffer);
   pinned.set(bytes, fields);
   return bytes;
+}
+
+/**
+ * Puts this process under a seccomp filter, and returns the descriptor at which its suspended calls arrive. `seccomp`
+ * is the number of that system call. Without CAP_SYS_ADMIN, this works only after `giveUpPrivileges`.
+ */
+export function loadFilter(seccomp: number, code: Buffer): number | undefined {
+  const program = struct(code.length / INSTRUCTION_BYTES, code);
+  return [ALL_THREADS_WITH_LISTENER | WAIT_KILLABLE, ALL_THREADS_WITH_LISTENER]
+    .values()
+    .map((flags) => call('syscall', seccomp, SET_MODE_FILTER, flags, program))
+    .find((result) => result >= 0);
+}
+
+/** Takes away the use of programs such as sudo, for good. */
+export function giveUpPrivileges(): void {
+  call('prctl', SET_NO_NEW_PRIVS, 1);
 }
 
 /** Sets which signals this thread blocks. */
@@ -53,11 +79,17 @@ export function openSocket(type: keyof typeof SOCKET_TYPES, how: 'bind' | 'conne
   return undefined;
 }
 
+export function socketPair(type: keyof typeof SOCKET_TYPES): readonly [number, number] {
+  const ends = Buffer.alloc(8);
+  call('socketpair', AF_UNIX, SOCKET_TYPES[type] | CLOEXEC, 0, ends);
+  return [ends.readInt32LE(0), ends.readInt32LE(4)];
+}
+
 /** Sends a text, and with it a copy of a descriptor. Returns whether that has worked. */
-export function send(socket: number, text: string, descriptor?: number): boolean {
+export function send(socket: number, text: string, descriptor?: number, flags = 0): boolean {
   const body = Buffer.from(text);
   const control = descriptor === undefined ? struct() : struct(RIGHTS_BYTES, RIGHTS, descriptor);
-  return call('sendmsg', socket, struct(0, 0, struct(body, body.length), 1, control, control.length, 0), 0) >= 0;
+  return call('sendmsg', socket, struct(0, 0, struct(body, body.length), 1, control, control.length, 0), flags) >= 0;
 }
 
 /** Takes the next message, if one is waiting. */
@@ -72,5 +104,20 @@ export function receive(socket: number): { readonly text: string; readonly descr
 }
 
 function wordOf(value: Word): bigint {
-  return Buffer.isBuffer(value) ? getRawPointer(value) : BigInt(value);
+  return Buffer.isBuffer(value) ? ffi().getRawPointer(value) : BigInt(value);
+}
+
+function ffi(): typeof Ffi {
+  return (loadedFfi ??= withoutWarnings(() => process.getBuiltinModule('node:ffi')));
+}
+
+/** Node.js calls the module experimental, which is nothing that a user could act on. */
+function withoutWarnings<T>(work: () => T): T {
+  const emitWarning = process.emitWarning.bind(process);
+  process.emitWarning = () => undefined;
+  try {
+    return work();
+  } finally {
+    process.emitWarning = emitWarning;
+  }
 }
