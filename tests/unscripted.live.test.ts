@@ -165,6 +165,26 @@ describe.concurrent('a client', { timeout: 120_000 }, () => {
     expect([exitCode, stderr.includes('book hides errors')], stderr).toEqual([verdict, manner === 'hides']);
   });
 
+  it.for([
+    ['is refused if its program finds the node by itself and hides errors', 'hides', EXIT.usage],
+    ['passes if such a program reports errors', 'reports', EXIT.valid],
+  ] as const)('%s', async ([, manner, verdict], { expect }) => {
+    const source = `import { defineCommandClient, defineSystem } from 'faultline';
+      export default defineSystem({ name: 'mine', workloads: ['seats'], nodes: 2, needs: ['addresses'],
+        start(node) {
+          const { host, port } = node.listen('client');
+          return [process.execPath, ${helper('server.mjs')}, host, String(port)];
+        },
+        client: defineCommandClient({
+          command: [process.execPath, ${helper('program.mjs')}, '${manner}', '10.77.1.1'],
+        }) });`;
+    const { exitCode, stderr } = await faultline(
+      ...['test', '--plugin', file(`finds-${manner}.mjs`, source), '--plugin', SEATS, '--concurrency', '2'],
+      ...['--nemesis', 'none', '--time', '1s', '--results', join(folder, `finds-${manner}`)],
+    );
+    expect([exitCode, stderr.includes('book hides errors')], stderr).toEqual([verdict, manner === 'hides']);
+  });
+
   it('is refused by doctor too', async ({ expect }) => {
     const source = sourceOf({ workload: 'queue', bodies: HIDES, isFile: true });
     const { exitCode, stdout } = await faultline('doctor', '--client', file('examined.mjs', source), '--nodes', '1');

@@ -12,6 +12,7 @@ import type { Run } from '../../src/plugin/system.js';
 import { unstretched } from '../../src/time/timeout-factor.js';
 import { mistake } from '../client-file/mistake.js';
 import { untilLimit, type Operations } from '../client-file/trial-script.js';
+import { cutRequests } from './cut-requests.js';
 import { hidden, isResult, kindsToTry, nameOf, OPEN_MS, takes } from './hidden-errors.js';
 import { patienceMs, type Outage } from './outage.js';
 import { Peers } from './peers.js';
@@ -82,19 +83,42 @@ function mustAsk(call: Call, { operations, calls }: Repetition): boolean {
   return !mayStayLocal && !(isAcknowledged && takes(call, operations));
 }
 
+/** Tries one way to cut the client off after the other, for as long as it may have got around them. */
 async function findRefusal(calls: readonly Call[], repetition: Repetition): Promise<FaultlineError | undefined> {
   const relayed: Setting = (work) => behindRelays(repetition, work);
   const found = await relayed((outage) => survey(calls, outage, repetition));
   const refusal = found && (await confirmedRefusal(found, relayed, repetition));
-  if (refusal !== undefined || found?.isBypassed === false) return refusal;
-  const severed: Setting = async (work) => {
-    await using outage = severedSockets(repetition.open);
+  if (refusal !== undefined) return refusal;
+  if (found?.isBypassed !== false) {
+    const severed = settingOf(() => severedSockets(repetition.open));
+    const left = calls.filter((call) => found?.suspicions.some((suspicion) => suspicion.call === call) ?? true);
+    const again = await severed((outage) => survey(left, outage, repetition));
+    if (again !== undefined) return confirmedRefusal(again, severed, repetition);
+  }
+  const untried = calls.filter((call) => !repetition.tried.has(nameOf(call, repetition.operations)));
+  return refusalAtNodes(found === undefined ? untried : resultsIn(found).map(({ call }) => call), repetition);
+}
+
+/** The nodes cannot let a number of requests pass, so this does not try the commit of a transaction. */
+async function refusalAtNodes(calls: readonly Call[], repetition: Repetition): Promise<FaultlineError | undefined> {
+  if (calls.length === 0) return undefined;
+  const cut = settingOf(() => cutRequests(repetition.run, repetition.open));
+  const found = await cut((outage) => survey(calls, outage, repetition));
+  return found && confirmedRefusal({ ...found, suspicions: resultsIn(found) }, cut, repetition);
+}
+
+function resultsIn({ suspicions }: Survey): readonly Suspicion[] {
+  return suspicions.filter(({ claim }) => claim === 'result');
+}
+
+/** The work counts only if the outage has met the client. */
+function settingOf(create: () => RelayedOutage | undefined): Setting {
+  return async (work) => {
+    await using outage = create();
+    if (outage === undefined) return undefined;
     const result = await work(outage);
     return (await outage.report()).connections > 0 ? result : undefined;
   };
-  const left = calls.filter((call) => found?.suspicions.some((suspicion) => suspicion.call === call) ?? true);
-  const again = await severed((outage) => survey(left, outage, repetition));
-  return again && confirmedRefusal(again, severed, repetition);
 }
 
 async function confirmedRefusal({ suspicions, isCutOff }: Survey, setting: Setting, repetition: Repetition) {

@@ -1,5 +1,6 @@
 // A program that serves one client of server.mjs.
-// usage: node program.mjs hides|reports. That is what it does with errors.
+// usage: node program.mjs hides|reports [HOST]. That is what it does with errors. With a host, it ignores the address
+// that it is given, as a driver does that has learned another.
 import { createInterface } from 'node:readline';
 import { connect } from './driver.mjs';
 
@@ -8,7 +9,7 @@ let db;
 
 async function perform({ f, key, value, endpoints }) {
   if (f !== 'open') return { type: 'ok', value: await db.ask(f, key, value) };
-  db = await connect(endpoints.client);
+  db = await connect(process.argv[3] ? { host: process.argv[3], port: 7001 } : endpoints.client);
   return { type: 'ok' };
 }
 

@@ -198,7 +198,6 @@ async function recordPhases(
       if (!recording.hasFinalReads) await recover(recording, monitor);
     });
     await noteStuckClient(recording);
-    await examineClient(recording);
     if (links !== undefined && !signal.aborted) await noteLinks(recording, links);
     // Their lengths at this event show which lines were written only while the nodes were removed.
     if (plan.logPatterns !== undefined && !signal.aborted) await fetchLogs(run);
@@ -210,6 +209,7 @@ async function recordPhases(
     await links?.[Symbol.asyncDispose]();
     await monitor[Symbol.asyncDispose]();
   }
+  await examineClient(recording);
   return monitor;
 }
 
@@ -232,7 +232,10 @@ async function noteStuckClient(recording: Recording): Promise<void> {
   if (evidence !== undefined) recorder.note('runner', STUCK_CLIENT, evidence);
 }
 
-/** A refusal ends the run. The note keeps a later check of the stored history from blaming the system. */
+/**
+ * A refusal ends the run. The note keeps a later check of the stored history from blaming the system. This may cut all
+ * clients off, so the monitor must have stopped.
+ */
 async function examineClient({ run, recorder, goesOn, signal }: Recording): Promise<void> {
   if (!goesOn) return;
   await run.system.client.examine?.(run, signal).catch((error: unknown) => {
