@@ -36,7 +36,6 @@ const detourNote = z.looseObject({
   to: z.string(),
   address: z.string(),
   isUdp: z.boolean().optional(),
-  isUntraced: z.boolean().optional(),
   remedy: z.string(),
 });
 const linksNote = z.looseObject({
@@ -214,9 +213,7 @@ function pastLinks(history: History): readonly Anomaly[] {
   const { used, detours } = note;
   const finding = { kind: 'past-links', ops: [op.index] };
   if (detours.length === 0) return used ? [] : [{ ...finding, ...UNUSED }];
-  const brief = detours.every(({ isUntraced }) => isUntraced === true)
-    ? 'The nodes may bypass the links that faultline controls, so network faults do not count.'
-    : 'The nodes bypassed the links that faultline controls, so network faults were not tested.';
+  const brief = 'The nodes bypassed the links that faultline controls, so network faults were not tested.';
   return detours.map(({ remedy, ...detour }) => ({ ...finding, brief, message: `${detourWords(detour)}. ${remedy}` }));
 }
 

@@ -130,16 +130,12 @@ export interface Detour extends LinkName {
   readonly address: string;
   /** Set if both nodes listen for UDP, and `to` does so at that address. */
   readonly isUdp?: boolean | undefined;
-  /** Set in older runs if the connections were too brief to show who made them. `from` then only repeats `to`. */
-  readonly isUntraced?: boolean | undefined;
   /** Advice on changing the adapter so that the connection uses the links. */
   readonly remedy: string;
 }
 
 /** Describes a detour in one sentence, without a final period. */
-export function detourWords({ from, to, address, isUdp, isUntraced }: Omit<Detour, 'remedy'>): string {
-  if (isUntraced === true)
-    return `${to} keeps getting brief connections at ${address}, from itself or from a node that bypasses the links`;
+export function detourWords({ from, to, address, isUdp }: Omit<Detour, 'remedy'>): string {
   if (isUdp === true)
     return `${from} and ${to} listen for UDP, as at ${address}, which bypasses the links and their faults`;
   return `${from} is connected to ${to} at ${address}, which bypasses the links and their faults`;
