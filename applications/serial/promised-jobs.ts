@@ -66,7 +66,8 @@ export class PromisedJobs {
     if (!isObject(answer) || idOf(call) === undefined) return false;
     const objects = [...columnsOf(stateOf(read)).values()].flat().filter(isObject);
     const entity = objects.find((one) => jsonOf(fieldOf(one, 'id') ?? null) === idOf(call));
-    const [before, after] = [answer, entity].map((one) => new Variation().mask(one));
+    const before = new Variation().mask(answer);
+    const after = new Variation().mask(entity);
     if (!isObject(before) || !isObject(after)) return false;
     const hasChanged = (name: string): boolean =>
       typeof before[name] === 'string' && name in after && after[name] !== before[name];

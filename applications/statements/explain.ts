@@ -46,14 +46,19 @@ const PATTERNS_OF_CUTS: readonly Pattern[] = [repeatedWrite, unsentWrite, undone
 export function explain(trace: Trace, calls: readonly Operation[]): Explained {
   const timeline = new Timeline(trace, calls.some(hasErred));
   const account = withRivals(accountOf(timeline), timeline);
-  const isDoubtful = account.core.some((one) => one?.mayBeOfJob === true);
-  const { core, story, cure } = isDoubtful ? plainAccount(timeline) : account;
+  const doubted = account.core.find((one) => one?.mayBeOfJob === true);
+  const { core, story, cure } = doubted === undefined ? account : plainAccount(timeline);
   const kept = new Set(byImportance(timeline, core).slice(0, MOST_STATEMENTS));
   const statements = relettered(trace.statements.filter((one) => kept.has(one)));
-  const doubted = (isDoubtful ? account.core : statements).find((one) => one?.mayBeOfJob === true);
-  const doubt = doubted && `${callOf(doubted)}'s ${nameOf(doubted)} may be that of a background job`;
-  const sequel = doubt === undefined ? '' : ` ${doubt}${isDoubtful ? ', so the cause is open' : ''}.`;
-  return { ...trace, statements, story: story + sequel, ...defined({ cure }) };
+  return { ...trace, statements, story: story + caveatAboutJobs(doubted, statements), ...defined({ cure }) };
+}
+
+/** `doubted` is a statement on which the cause would have rested, and which a job may have sent. */
+function caveatAboutJobs(doubted: Traced | undefined, shown: readonly Traced[]): string {
+  const doubtAbout = (one: Traced): string => `${callOf(one)}'s ${nameOf(one)} may be that of a background job`;
+  if (doubted !== undefined) return ` ${doubtAbout(doubted)}, so the cause is open.`;
+  const other = shown.find(({ mayBeOfJob }) => mayBeOfJob === true);
+  return other === undefined ? '' : ` ${doubtAbout(other)}.`;
 }
 
 function hasErred(call: Operation): boolean {

@@ -88,7 +88,7 @@ export function describeFailedStart(exit: UnexpectedExit, rule: CrashRule = {}):
   return { ...note, ...(line !== undefined && { line }), failedStart: own.join('\n') };
 }
 
-/** Returns undefined if the process was told to stop, which a supervisor may do at any time. */
+/** Returns undefined for an end by a signal such as SIGTERM, with which a supervisor may stop its processes. */
 export function describeChildDeath(node: string, death: ChildDeath, rule: CrashRule): ExitNote | undefined {
   const { name: child, ...end } = death;
   const isUnknown = end.code === null && end.signal === null;

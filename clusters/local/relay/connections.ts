@@ -153,3 +153,8 @@ export function inodeIn(table: string, from: number, to: number): string | undef
 function loopback(port: number): string {
   return `0100007F:${port.toString(16).toUpperCase().padStart(4, '0')}`;
 }
+
+/** Whether a listener at this address accepts connections to all addresses. */
+export function isWildcard(address: string): boolean {
+  return /^0+$/.test(address);
+}

@@ -4,6 +4,7 @@ import type { ConnectionWatch } from '../watch/watch.js';
 import {
   connectionsIn,
   isLoopback,
+  isWildcard,
   readTable,
   socketsOf,
   TABLES,
@@ -138,5 +139,5 @@ function keyOf({ address, port }: Place): string {
 
 /** Whether a connection to this address reaches the socket listening at `at`. */
 function leadsTo({ address, port }: Place, at: Place): boolean {
-  return port === at.port && (address === at.address || /^0+$/.test(at.address));
+  return port === at.port && (address === at.address || isWildcard(at.address));
 }

@@ -1,6 +1,15 @@
 import { BlockList } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { connectionsIn, isLoopback, readTable, socketsOf, TABLES, wordsOf, type Place } from '../relay/connections.js';
+import {
+  connectionsIn,
+  isLoopback,
+  isWildcard,
+  readTable,
+  socketsOf,
+  TABLES,
+  wordsOf,
+  type Place,
+} from '../relay/connections.js';
 import type { Report, UnixAddress } from './messages.js';
 
 /** A connection from one node to a socket of another, or an attempt at one. */
@@ -97,10 +106,6 @@ export class ConnectionLog {
     if (isWildcard(place.address)) return owners?.values().next().value;
     return owners?.get(place.address) ?? (isOfThisMachine(place) ? owners?.get('*') : undefined);
   }
-}
-
-function isWildcard(address: string): boolean {
-  return /^0+$/.test(address);
 }
 
 function isOfThisMachine(place: Place): boolean {

@@ -116,7 +116,7 @@ function recoveryBlocks(): Blocks {
       `${showShare(MOST_WAITING)} of their time waiting for one, or while all work waits for memory or disks for ` +
       `over ${showShare(MOST_STALLED)} of the time. If that lasts for more than ` +
       `${showShare(STARVED_SHARE)} of the recovery, a stuck run is UNKNOWN instead of INVALID, unless the machine ` +
-      'turns out to be idle once the nodes are gone. If nobody has stated a bound, the same goes for writes and jobs ' +
+      'turns out to be idle once the nodes are gone. Without a stated bound, the same goes for writes and jobs ' +
       'that are still missing after the wait.',
   ];
 }

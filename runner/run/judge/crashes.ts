@@ -38,7 +38,7 @@ interface Exit extends ExitNote {
 }
 
 /** Why a run cannot decide about an exit. */
-export interface Doubt extends Omit<UnknownReason, 'kind'> {
+interface Doubt extends Omit<UnknownReason, 'kind'> {
   readonly summary: string;
 }
 

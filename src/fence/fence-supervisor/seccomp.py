@@ -35,7 +35,8 @@ NUMBERS = {
 NAMES = {number: name for name, number in NUMBERS.items() if name not in OWN_CALLS}
 # The name of every call of a 32-bit program. Those have other numbers and other structures.
 FOREIGN_CALL = 'foreign'
-# The flags of the `sendmsg` that passes the listener on, which nobody could answer yet. They mean nothing to a sender.
+# The filter lets a `sendmsg` with these flags pass, because the supervisor has no listener before that call sends it.
+# They mean nothing to a sender.
 HAND_OVER = int(socket.MSG_CTRUNC | socket.MSG_PEEK)
 # The numbers of the 32-bit ABI of x86-64. A debugger uses the number -1 to skip a call.
 X32_BIT, SKIPPED = 0x40000000, 0xFFFFFFFF
