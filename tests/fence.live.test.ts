@@ -291,6 +291,18 @@ describe.skipIf(obstacle !== undefined)(`a started command${skipped}`, { tags: '
     expect([exitCode, statSync(path).mode, existsSync(join(cwd, 'mine.sock'))]).toEqual([EXIT.valid, mode, true]);
   });
 
+  it('can signal its own processes, but no others', async ({ skip, onTestFinished }) => {
+    const version = await execa('python3', ['-c', 'import ctypes; print(ctypes.CDLL(None).syscall(444, None, 0, 1))']);
+    skip(Number(version.stdout) < 6, 'the kernel lacks the Landlock of Linux 6.12');
+    const other = execa('sleep', ['600'], { reject: false });
+    onTestFinished(() => void other.kill());
+    const prepare = `kill -9 ${other.pid}; sleep 600 & kill $!`;
+    const { exitCode, output } = await faultline(await argvFor(`export const prepare = '${prepare}';`));
+    expect(exitCode, output).toBe(EXIT.valid);
+    other.kill('SIGTERM');
+    expect((await other).signal).toBe('SIGTERM');
+  });
+
   it('is not started without a fence', async () => {
     mkdirSync(join(cwd, 'bin'));
     await execa('install', ['-m755', file('broken', '#!/bin/sh\nexit 1\n'), join(cwd, 'bin/python3')]);

@@ -28,6 +28,7 @@ import seccomp
 from files import changes_of
 from gate import Gate
 from router import Calls, Charge, Router, receive_listener, routed_calls, send_listener
+from signals import confine_signals
 from view import View
 
 SET_PARENT_DEATH_SIGNAL = 1
@@ -116,6 +117,9 @@ def start(argv: tuple[str, ...], watches_files: bool, parent: socket.socket | No
         signal.pthread_sigmask(signal.SIG_UNBLOCK, SURVIVED)
         if parent is not None:
             send_listener(parent, seccomp.install(watches_files))
+        # Only the commands of an application have their files watched. A client's programs may stop each other.
+        if watches_files:
+            confine_signals()
         os.execvpe(argv[0], list(argv), original_environment())
     except OSError as error:
         print(f'cannot start {argv[0]}: {error}', file=sys.stderr, flush=True)
