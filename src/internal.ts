@@ -43,6 +43,7 @@ export * from './history/notes.js';
 export * from './history/objects.js';
 export { firstPosition, OperationList } from './history/operation-list.js';
 export { orderOf } from './history/order-of.js';
+export { harmByName } from './history/harm.js';
 export { RACE_KINDS, raceIn, STEERED, type RaceRecord, type RaceScene } from './history/race.js';
 export * from './history/ranges.js';
 export { isRace, scenesOf, type FaultScene } from './history/race-scenes.js';

@@ -131,7 +131,7 @@ it.skipIf(process.platform !== 'linux').concurrent(
 const ORDINARY_USER = ['--map-user=1000', '--map-group=1000'];
 
 it.skipIf(spawnSync('unshare', [...ORDINARY_USER, 'true']).status !== 0).concurrent(
-  'the nodes of an ordinary user keep the use of setuid programs, and the run says that they were not watched',
+  'the nodes of an ordinary user keep the use of setuid programs, and partitions without an impact do not count',
   { timeout: 120_000 },
   async () => {
     const privileged = join(folder, 'env');
@@ -139,8 +139,8 @@ it.skipIf(spawnSync('unshare', [...ORDINARY_USER, 'true']).status !== 0).concurr
     chmodSync(privileged, 0o4755);
     const argv = [...SYSTEM, '-o', `through=${privileged}`, '--nemesis', 'partition,slow', '--time', '8s'];
     const { exitCode, stderr, results, read } = await runTest('setuid', argv, undefined, ['unshare', ...ORDINARY_USER]);
-    expect(exitCode, stderr).toBe(0);
-    expect(results.troubles).toEqual([expect.stringContaining(`could not be watched, because they run ${privileged}`)]);
+    expect([exitCode, results.troubles], stderr).toEqual([2, []]);
+    expect(results.cause).toContain(`could not be watched, because they run ${privileged}`);
     expect(read('nodes/n1/log/gossip.log').match(/(?<=NoNewPrivs:\s)\d/g)).toEqual(['1', '0']);
   },
 );

@@ -388,3 +388,45 @@ it('does not warn that the leader was never found in a system that has none', as
   expect((await judge(astray, { failover: false })).briefs).toContain(warning);
   expect((await judge(astray, { failover: false, namesLeader: false })).briefs).not.toContain(warning);
 });
+
+describe('the network faults of nodes that were not watched', () => {
+  const value = { used: true, detours: [], unwatched: 'they run a 32-bit program' };
+  const unwatched = [at(90, { process: 'runner', type: 'info', f: 'links', value })];
+  const cut = fault('partition', 'n1', 10, 15);
+  const secondCut = fault('partition', 'n1', 40, 45);
+  const kill = fault('kill', 'n2', 30, 32);
+  const noFailover = { failover: false };
+
+  it.each([
+    ['a leader that was cut off was replaced', [leads(0, 'n1'), leads(12, 'n2')]],
+    ['a call failed', [write(11, 11.1, 'info')]],
+    ['calls stalled in two cuts', [write(11, 15.1), secondCut, write(41, 43, 'info')]],
+  ])('count if %s', async (_, events) => {
+    const result = await judge([unwatched, cut, fault('slow', 'n1', 20, 22), ...events], noFailover);
+    expect(result).toMatchObject({ valid: true, uncounted: [], briefs: [] });
+  });
+
+  it.each([
+    ['nothing happened', []],
+    ['calls also failed without faults', [write(5, 5.1, 'info'), write(11, 11.1, 'info')]],
+    ['calls were also slow without faults', [write(3, 6), write(11, 15.1), secondCut, write(41, 45.1)]],
+    ['a call stalled in only one cut', [write(11, 15.1), secondCut]],
+    ['slow calls succeeded within their cuts', [write(11, 13), secondCut, write(41, 43)]],
+    ['a call failed while a node was down', [fault('kill', 'n2', 9, 12), write(11, 11.1, 'info')]],
+    ['the replaced leader was also paused', [leads(0, 'n1'), fault('pause', 'n1', 10, 13), leads(12, 'n2')]],
+  ])('are listed as not tested if %s', async (_, events) => {
+    const { valid, uncounted, briefs } = await judge([unwatched, cut, kill, ...events]);
+    expect([valid, ...new Set(uncounted)]).toEqual([true, expect.stringContaining('separated the nodes')]);
+    expect(briefs).toEqual([expect.stringMatching(/^Network faults were not tested: .* a 32-bit program\.$/)]);
+  });
+
+  it.each([
+    ['no other fault took effect', [], {}],
+    ['the user named them', [kill], { namesNemeses: true }],
+  ])('leave the verdict unknown without evidence if %s', async (_, events, context) => {
+    expect(await judge([unwatched, cut, ...events], noFailover, context)).toMatchObject({
+      valid: 'unknown',
+      briefs: ['The nodes may have bypassed the links, so network faults were not tested.'],
+    });
+  });
+});

@@ -7,6 +7,7 @@ import {
   type Checker,
   type CheckResult,
   type History,
+  type Op,
   type RecordedFault,
 } from '../../src/index.js';
 import { groupBy, isRace, isRunnerNote, leaderNote, plural, showCount, type Reach } from '../../src/internal.js';
@@ -20,6 +21,7 @@ import { neverAcknowledged } from './few-writes.js';
 import { reachPhrases, shardsNotToldApart } from './reach-words.js';
 import { reachOf } from './reach.js';
 import { noFailover, reviewRounds, type RoundsReview } from './rounds.js';
+import { unprovenFaults, type Unproven } from './separation.js';
 import { idle, servedAmid, unserved } from './service.js';
 import { missedLeader, unplayed, untestedNemeses, type UntestedNemeses } from './untested.js';
 
@@ -41,6 +43,7 @@ const detourNote = z.looseObject({
 const linksNote = z.looseObject({
   used: z.boolean(),
   detours: z.array(detourNote),
+  unwatched: z.string().optional(),
 });
 
 /**
@@ -58,6 +61,7 @@ export const coverage: Checker = {
     'unless it was requested by name. A partitioned system must have failed over during a cut, or have been cut for',
     'long enough. A fault that could not have exposed a bug does not count, and at least one must count.',
     'Before the last one ends, 20 writes must be acknowledged, or one for each second if it ends sooner.',
+    'If the nodes could not be watched, network faults count only if cuts forced a failover or disturbed calls.',
     'With tiers or shards, the faults must reach the data unless they were aimed, and several shards must get data.',
   ].join(' '),
   judges: 'coverage',
@@ -69,7 +73,9 @@ interface Review {
   readonly history: History;
   readonly context: CheckContext;
   readonly layout: Layout;
+  /** Without the network faults, if those are `unproven`. */
   readonly faults: readonly RecordedFault[];
+  readonly unproven: Unproven | undefined;
   /** Undefined if the faults were independent. */
   readonly rounds: RoundsReview | undefined;
   /** Undefined if the plan does not say what to expect of a failover. */
@@ -86,9 +92,9 @@ interface Review {
 function check(history: History, context: CheckContext): CheckResult {
   const { faults, failed } = faultsOf(history, context.nemesisTraits);
   const review = reviewOf(history, faults, context);
-  const gaps = gapsOf(review);
+  const gaps = gapsOf(review, faults);
   const warnings = warningsOf(review);
-  const { evidence, rounds, reach, bypasses, unreached } = review;
+  const { evidence, rounds, reach, bypasses, unreached, unproven } = review;
   const reachEvidence = reachEvidenceOf(review);
   return {
     valid: gaps.length > 0 ? 'unknown' : true,
@@ -110,6 +116,7 @@ function check(history: History, context: CheckContext): CheckResult {
       leaderChanges: leaderChanges(history),
       ...(rounds !== undefined && { failovers: rounds.withFailover ?? null, unreached }),
       ...evidence?.details,
+      ...(unproven !== undefined && { uncounted: { ...evidence?.details.uncounted, ...unproven.uncounted } }),
       ...(reach !== undefined && { reach }),
       ...(reachEvidence.length > 0 && { reachEvidence }),
       failed,
@@ -117,8 +124,13 @@ function check(history: History, context: CheckContext): CheckResult {
   };
 }
 
-function reviewOf(history: History, faults: readonly RecordedFault[], context: CheckContext): Review {
-  const layout = layoutOf(history, context);
+function reviewOf(history: History, all: readonly RecordedFault[], planned: CheckContext): Review {
+  const layout = layoutOf(history, planned);
+  const links = history.notes.findLast((op) => isRunnerNote(op, 'links'));
+  const unwatched = linksNote.safeParse(links?.value).data?.unwatched;
+  const unproven = unwatched === undefined ? undefined : unprovenFaults(unwatched, history, all, layout, planned);
+  const faults = unproven?.faults ?? all;
+  const context = unproven?.context ?? planned;
   const leadership = leadershipOf(history, faults, layout);
   const evidence = earned(history, faults, layout, leadership, context);
   const untested = untestedNemeses(faults, history, context);
@@ -127,19 +139,20 @@ function reviewOf(history: History, faults: readonly RecordedFault[], context: C
     context,
     layout,
     faults,
+    unproven,
     rounds: reviewRounds(history, leadership),
     evidence,
     reach: reachOf(history, faults, layout, leadership),
     unknownShards: shardsNotToldApart(history, faults, layout),
     untested,
-    bypasses: pastLinks(history),
+    bypasses: pastLinks(links),
     unreached: [...untested.excused, ...(evidence?.unreached ?? [])],
   };
 }
 
 /** The findings that make the verdict unknown. */
-function gapsOf(review: Review): readonly Anomaly[] {
-  const { history, context, layout, faults, rounds, evidence, untested, bypasses } = review;
+function gapsOf(review: Review, all: readonly RecordedFault[]): readonly Anomaly[] {
+  const { history, context, layout, faults, rounds, evidence, untested, bypasses, unproven } = review;
   const evidenceGaps = evidence?.gaps ?? [];
   // Cuts that were too short say more than the nemeses that had no turn because of them.
   const shortCuts = evidenceGaps.filter(({ kind, ops }) => kind === 'failover-untested' && ops.length > 0);
@@ -147,21 +160,28 @@ function gapsOf(review: Review): readonly Anomaly[] {
   const servedBetweenRounds = rounds !== undefined && servedAmid(faults, history);
   const gaps = [
     ...bypasses.slice(0, 1),
+    ...(unproven?.gaps ?? []),
     ...shortCuts,
     ...nemesisGaps,
     ...(servedBetweenRounds ? [] : idle(faults, history, layout)),
     ...unplayed(faults, context),
     ...unserved(history, context),
     ...neverAcknowledged(history),
-    ...unended(faults, history),
+    ...unended(all, history),
   ];
   return gaps.length > 0 ? gaps : evidenceGaps;
 }
 
 /** The findings that leave the verdict valid, but belong in its summary. */
 function warningsOf(review: Review): readonly Anomaly[] {
-  const { untested, evidence, unknownShards } = review;
-  return [...untested.warnings, ...(evidence?.warnings ?? []), ...leaderWarnings(review), ...unknownShards];
+  const { untested, unproven, evidence, unknownShards } = review;
+  return [
+    ...untested.warnings,
+    ...(unproven?.warnings ?? []),
+    ...(evidence?.warnings ?? []),
+    ...leaderWarnings(review),
+    ...unknownShards,
+  ];
 }
 
 function leaderWarnings({
@@ -206,8 +226,7 @@ function nemesisFailed(nemesis: string, index: number, message: string): Anomaly
  * Connections between nodes that bypass the links although faults on links were requested. One is enough to make the
  * run unknown: a longer run does not help, the adapter must be corrected.
  */
-function pastLinks(history: History): readonly Anomaly[] {
-  const op = history.notes.findLast((op) => isRunnerNote(op, 'links'));
+function pastLinks(op: Op | undefined): readonly Anomaly[] {
   const note = linksNote.safeParse(op?.value).data;
   if (op === undefined || note === undefined) return [];
   const { used, detours } = note;

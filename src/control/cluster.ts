@@ -318,6 +318,11 @@ export interface Cluster extends AsyncDisposable {
    */
   detours?(): Promise<readonly Detour[]>;
   /**
+   * Looks for signs that connections which bypass the links may have been missed, and returns the first so far as a
+   * clause, such as "they run a 32-bit program". Network faults then count only if the run shows their impact.
+   */
+  unwatched?(): Promise<string | undefined>;
+  /**
    * Cuts a node's power, which kills its program and discards unsynced data. Returns a description of the lost data. If
    * absent, `System.powerLoss` is used instead.
    */

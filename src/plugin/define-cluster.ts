@@ -45,6 +45,7 @@ export interface ClusterParts extends Pick<
   | 'clientLinks'
   | 'statements'
   | 'detours'
+  | 'unwatched'
   | 'powerCut'
   | 'moment'
   | 'exchange'

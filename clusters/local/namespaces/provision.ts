@@ -93,7 +93,7 @@ export async function provisionNamespaces(
     clientLinks: new AgentClientLinks(members, clock),
     capabilities,
     detours: async () => unixDetours(await watch.crossings()),
-    warnings: () => watch.warnings(),
+    unwatched: () => watch.obstacle(),
   };
 }
 

@@ -51,7 +51,8 @@ export async function provisionRelays(
     nodes,
     net,
     capabilities: relayCapabilities(),
-    warnings: () => watch.warnings(),
+    // Relays carry only TCP, so their traffic shows that a node has opened a connection.
+    unwatched: async () => watch.obstacle((await net.stats()).some(({ deliveredBytes }) => deliveredBytes > 0)),
     ...(canTellDiallers ? { detours: () => detours.look() } : {}),
   };
 }

@@ -3,7 +3,7 @@ import { closeSync, openSync, readlinkSync, readSync, realpathSync, statSync } f
 import { basename, dirname, isAbsolute } from 'node:path';
 import { libc } from '../../../src/internal.js';
 import { tryOr } from '../../shared/fallback.js';
-import type { SuspendedCall } from './filter.js';
+import { FOREIGN_CALL, type SuspendedCall } from './filter.js';
 import type { Act, TcpAddress, UnixAddress } from './messages.js';
 
 const AF_INET = 2;
@@ -26,6 +26,8 @@ export function actOf(suspended: SuspendedCall): Act | undefined {
 
 function read({ thread, name, args }: SuspendedCall): Act | undefined {
   const [first = 0n] = args;
+  if (name === FOREIGN_CALL) return { kind: 'unseen', why: 'they run a 32-bit program' };
+  if (name === 'io_uring_setup') return { kind: 'ring' };
   if (name === 'execve') return privilegedStart(thread, textOf(memoryOf(thread, first, PATH_BYTES)));
   if (name !== 'connect' && name !== 'sendto' && name !== 'bind' && name !== 'listen') return undefined;
   const socket = `/proc/${thread}/fd/${BigInt.asIntN(32, first)}`;

@@ -8,6 +8,7 @@ import {
   socketsOf,
   TABLES,
   wordsOf,
+  type Connection,
   type Place,
 } from '../relay/connections.js';
 import type { Report, UnixAddress } from './messages.js';
@@ -36,6 +37,8 @@ export class ConnectionLog {
   /** The connections since the last evaluation, by node and destination, each with its sockets. */
   readonly #dialled = new Map<string, { readonly report: AddressReport; readonly inodes: Set<string> }>();
   readonly #crossings = new Map<string, Crossing>();
+  /** By node, the TCP ports to which it has ever connected. */
+  readonly #dialledPorts = new Map<string, Set<number>>();
   #sockets = 0;
   #lookups: Promise<unknown> = Promise.resolve();
 
@@ -43,6 +46,17 @@ export class ConnectionLog {
     if (report.kind === 'listen') this.#listen(report);
     else if (report.kind === 'bind') this.#bind(report);
     else this.#connect(report);
+  }
+
+  /** Whether any node was seen to open a TCP connection. */
+  get hasDialled(): boolean {
+    return this.#dialledPorts.size > 0;
+  }
+
+  /** Whether the calls so far account for a connection of a node. It may come from a listener that is gone. */
+  explains(node: string, { local, remote }: Connection): boolean {
+    if (this.#dialledPorts.get(node)?.has(remote.port) === true) return true;
+    return this.#tcpOwners.has(local.port) || this.#dialledPorts.values().some((ports) => ports.has(local.port));
   }
 
   /** Forgets the connections that none of these processes still has. */
@@ -96,6 +110,7 @@ export class ConnectionLog {
   #connect(report: AddressReport): void {
     const { node, inode, at } = report;
     this.#bound.delete(inode);
+    if ('port' in at) this.#dialledPorts.getOrInsert(node, new Set()).add(at.port);
     const key = `${node} ${'identity' in at ? at.identity : wordsOf(at)}`;
     const { inodes } = this.#dialled.getOrInsert(key, { report, inodes: new Set() });
     if (this.#sockets++ < MAX_SOCKETS) inodes.add(inode);

@@ -35,6 +35,8 @@ export interface TcpAddress {
 export type Act =
   | { readonly kind: 'bind' | 'connect'; readonly inode: string; readonly at: UnixAddress | TcpAddress }
   | { readonly kind: 'listen'; readonly inode: string }
+  /** It has set up io_uring, whose work no filter sees. */
+  | { readonly kind: 'ring' }
   /** It cannot go on under the watch, and waits until it is killed. */
   | { readonly kind: 'hindered'; readonly why: string }
   /** Its calls cannot be read. */

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Cluster, Detour, Node, ProgramSpec } from '../../../src/index.js';
@@ -18,6 +19,36 @@ const PROGRAM = `
     console.log('done', server.address().port);
   });
 `;
+
+/** Submits one `connect` to io_uring, sends a byte, and closes the connection unless it is to stay. */
+const RING = `
+import ctypes, mmap, signal, socket, struct, sys
+call = lambda *words: ctypes.CDLL(None).syscall(*map(ctypes.c_long, words))
+params = ctypes.create_string_buffer(120)
+ring = call(425, 1, ctypes.addressof(params))
+queue, entries = mmap.mmap(ring, 4096), mmap.mmap(ring, 64, offset=0x10000000)
+if len(sys.argv) == 1: sys.exit()
+peer = socket.socket()
+address = ctypes.create_string_buffer(struct.pack('<H', 2) + struct.pack('>H4B8x', int(sys.argv[1]), 127, 0, 0, 1))
+struct.pack_into('BBHiQQ', entries, 0, 16, 0, 0, peer.fileno(), 16, ctypes.addressof(address))
+struct.pack_into('I', queue, struct.unpack_from('I', params, 44)[0], 1)
+call(426, ring, 1, 1, 1, 0, 0)
+peer.send(b'.')
+if sys.argv[2] != 'stay': peer.close()
+print('done', flush=True)
+signal.pause()
+`;
+
+/** Calls `socket` as an i386 program does: push rbx; mov eax, 359; mov ebx, -1; int 0x80; pop rbx; ret. */
+const I386 = `
+import ctypes, mmap
+code = mmap.mmap(-1, 4096, prot=7)
+code.write(bytes.fromhex('53 b867010000 bbffffffff cd80 5b c3'))
+ctypes.CFUNCTYPE(None)(ctypes.addressof(ctypes.c_char.from_buffer(code)))()
+print('done')
+`;
+
+const runs = (script: string): boolean => spawnSync('python3', ['-c', script]).status === 0;
 
 type Place = { readonly path: string } | { readonly host: string; readonly port: number };
 
@@ -53,7 +84,7 @@ describe.skipIf(process.platform !== 'linux')('the watch of connections (needs L
     await visit(n1, n1.listen('client'));
     await visit(n2, n2.listen('client'), [n1.listen('client')]);
     expect(await look()).toMatchObject([{ from: 'n2', to: 'n1', address: `127.0.0.1:${n1.listen('client').port}` }]);
-    expect(cluster.warnings?.()).toEqual([]);
+    expect(await cluster.unwatched?.()).toBeUndefined();
   });
 
   it('sees one to a port that the kernel has chosen', async () => {
@@ -94,6 +125,29 @@ describe.skipIf(process.platform !== 'linux')('the watch of connections (needs L
     await visit(n1, place);
     await visit(n2, n2.listen('client'), [place], stay);
     expect(await look()).toHaveLength(count);
+  });
+
+  it('trusts programs that set up io_uring, as Node.js does, but connect in the usual way', async () => {
+    await visit(n1, n1.listen('peer'));
+    await visit(n2, n2.listen('peer'), [n2.peer('n1', 'peer'), n2.listen('peer')], true);
+    expect(await cluster.unwatched?.()).toBeUndefined();
+  });
+
+  describe.skipIf(!runs(RING))('notices io_uring (needs Python and io_uring)', () => {
+    it.each([
+      ['by a lasting connection', () => n1.listen('peer'), 'stay'],
+      ['by traffic on the links without any call', () => n2.peer('n1', 'peer'), 'close'],
+    ])('%s', async (_, place, end) => {
+      await visit(n1, n1.listen('peer'));
+      await outputOf(n2, { argv: ['python3', '-c', RING, String(place().port), end] });
+      await eventually('the sign', async () => (await cluster.unwatched?.()) !== undefined);
+      expect(await cluster.unwatched?.()).toBe('they connect through io_uring');
+    });
+  });
+
+  it.skipIf(process.arch !== 'x64' || !runs(I386))('notices a 32-bit call (needs Python and i386 calls)', async () => {
+    await outputOf(n1, { argv: ['python3', '-c', I386] });
+    expect(await cluster.unwatched?.()).toBe('they run a 32-bit program');
   });
 
   it('leaves a program its variables, signals and descriptors', async () => {

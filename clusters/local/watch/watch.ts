@@ -17,6 +17,7 @@ import { commandOf, findProcess } from '../../shared/programs/process-table.js';
 import { isProgram } from '../namespaces/shell.js';
 import { ConnectionLog, type Crossing } from './connection-log.js';
 import { LAUNCH_VARIABLE, type Channel, type Launch, type Report } from './messages.js';
+import { SocketSample } from './socket-sample.js';
 
 /** A node whose program can be replaced unnoticed. */
 export interface WatchedNode {
@@ -46,6 +47,8 @@ export class ConnectionWatch {
   readonly #spared = new Set<string>();
   /** The nodes whose current program has begun to listen. */
   readonly #serving = new Set<string>();
+  /** The nodes whose programs have set up io_uring. */
+  readonly #withRings = new Set<string>();
   #isUnderLoad = false;
   /** Why connections may have been missed, as a clause. */
   #obstacle: string | undefined;
@@ -91,20 +94,39 @@ export class ConnectionWatch {
    * only those count that are still open.
    */
   async crossings(): Promise<readonly Crossing[]> {
-    const reports = this.#reports;
-    if (reports === undefined) return [];
-    for (let next = receiveMessageOnPort(reports); next !== undefined; next = receiveMessageOnPort(reports))
-      this.#take(next.message as Report);
+    if (this.#reports === undefined) return [];
+    this.#catchUp();
     if (!this.#isUnderLoad) this.#log.forgetClosed(this.#nodes.flatMap((node) => node.processIds()));
     this.#isUnderLoad = true;
     return this.#log.crossings();
   }
 
-  /** See `Cluster.warnings`. */
-  warnings(): readonly string[] {
-    if (this.#obstacle === undefined) return [];
-    const limit = 'Network faults were tested only on the links, and the nodes may also have reached each other';
-    return [`${limit} directly. Their connections could not be watched, because ${this.#obstacle}.`];
+  /** See `Cluster.unwatched`. `haveDialled` says that a node is known to have opened a TCP connection. */
+  async obstacle(haveDialled = false): Promise<string | undefined> {
+    this.#catchUp();
+    if (this.#obstacle !== undefined || this.#withRings.size === 0) return this.#obstacle;
+    const hasMissedAll = haveDialled && !this.#log.hasDialled;
+    if (hasMissedAll || (await this.#hasMissedConnection())) this.#obstacle ??= 'they connect through io_uring';
+    return this.#obstacle;
+  }
+
+  /** Many programs use io_uring only for files or polling, as Node.js does. A connection without a call shows more. */
+  async #hasMissedConnection(): Promise<boolean> {
+    const sample = new SocketSample();
+    for (const node of this.#nodes.filter(({ name }) => this.#withRings.has(name))) {
+      const connections = await sample.openedBy(node.processIds());
+      // A call is reported before it goes on, so the report of each of these connections has been sent by now.
+      this.#catchUp();
+      if (connections.some((connection) => !this.#log.explains(node.name, connection))) return true;
+    }
+    return false;
+  }
+
+  #catchUp(): void {
+    const reports = this.#reports;
+    if (reports === undefined) return;
+    for (let next = receiveMessageOnPort(reports); next !== undefined; next = receiveMessageOnPort(reports))
+      this.#take(next.message as Report);
   }
 
   async #supervise(): Promise<void> {
@@ -155,6 +177,7 @@ export class ConnectionWatch {
     if (report.kind === 'listen') this.#serving.add(report.node);
     if (report.kind === 'hindered') this.#spare(report.node, report.why);
     else if (report.kind === 'unseen') this.#obstacle ??= report.why;
+    else if (report.kind === 'ring') this.#withRings.add(report.node);
     else this.#log.add(report);
   }
 

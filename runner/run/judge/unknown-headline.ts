@@ -20,7 +20,14 @@ import { crashCause } from './stuck-cause.js';
 const ADAPTER_FINDINGS: readonly string[] = ['past-links', 'leader-not-found'];
 
 /** The findings that a larger budget would not remove. */
-const BEYOND_TIME = [...ADAPTER_FINDINGS, 'writes-refused', 'fault-impossible', 'never-ended', 'no-grudge'];
+const BEYOND_TIME = [
+  ...ADAPTER_FINDINGS,
+  'writes-refused',
+  'fault-impossible',
+  'never-ended',
+  'no-grudge',
+  'unwatched',
+];
 
 const NO_TIME_FOR_FAULTS = 'The budget ran out before the first fault, so the run tested too little.';
 
@@ -128,7 +135,7 @@ function asSentence(text: string): string {
 function remedyFor(finding: StoredAnomaly | undefined, plan: Plan, remedies: Remedies, faultCount: number): string {
   const gap = finding?.kind;
   if (gap === 'one-shard') return SPREAD_THE_KEYS;
-  if (gap === ADMIN_UNTESTED) return finding?.advice ?? runLonger(plan);
+  if (gap === ADMIN_UNTESTED || gap === 'unwatched') return finding?.advice ?? runLonger(plan);
   if (gap === 'writes-refused') return CHECK_THE_REFUSALS;
   if (gap === 'past-links' && finding?.advice !== undefined) return remedies.useLinks(plan, finding.advice);
   const isWithoutFaults = faultCount === 0 && plan.nemeses.length === 0;

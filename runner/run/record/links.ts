@@ -4,6 +4,7 @@ import { messageOf } from '../../../src/errors.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS, type Clock } from '../../../src/time/clock.js';
 import { waitUntil } from '../../../src/time/wait.js';
+import { defined } from '../../shared/defined.js';
 import type { Recording } from './recording.js';
 
 /** How the nodes used the links between them from the load phase to the end: the runner's note `links`. */
@@ -12,6 +13,8 @@ export interface LinksNote {
   readonly used: boolean;
   /** Connections between nodes that bypass the links. */
   readonly detours: readonly Detour[];
+  /** Why there may have been others. See `Cluster.unwatched`. */
+  readonly unwatched?: string;
 }
 
 /** Minimum pause between scans for connections that bypass the links, in milliseconds. */
@@ -31,7 +34,10 @@ export async function watchLinks(recording: Recording): Promise<LinkUse | undefi
 /** Notes in the history how the links were used. */
 export async function noteLinks(recording: Recording, links: LinkUse): Promise<void> {
   const note = await links.seen().catch((error: unknown) => useUnknown(recording, error));
-  if (note !== undefined) recording.recorder.note('runner', 'links', note);
+  if (note === undefined) return;
+  // The adapters of the bundled systems are known to use only the links, so they need no watch.
+  const { used, detours } = note;
+  recording.recorder.note('runner', 'links', recording.parts.traits.isBundled ? { used, detours } : note);
 }
 
 function useUnknown(recording: Recording, error: unknown): undefined {
@@ -63,6 +69,7 @@ export class LinkUse implements AsyncDisposable {
     return {
       used: trafficOn(await this.#cluster.net.stats()) > this.#before,
       detours: (await this.#cluster.detours?.()) ?? [],
+      ...defined({ unwatched: await this.#cluster.unwatched?.() }),
     };
   }
 
@@ -76,7 +83,7 @@ export class LinkUse implements AsyncDisposable {
     while (this.#cluster.detours !== undefined && !signal.aborted) {
       const beganNs = this.#clock.now();
       // A search that fails now may work later. If none does, `seen` rejects with the reason.
-      await this.#cluster.detours().catch(() => undefined);
+      await Promise.allSettled([this.#cluster.detours(), this.#cluster.unwatched?.()]);
       const tookMs = (this.#clock.now() - beganNs) / NS_PER_MS;
       await this.#clock
         .sleep(Math.min(MAX_PAUSE_MS, Math.max(PAUSE_MS, PAUSE_FACTOR * tookMs)), signal)
