@@ -27,6 +27,8 @@ export interface ClientsAt {
 export class LoadTrial {
   /** The operations that the trial has called during an outage. */
   readonly tried = new Set<string>();
+  /** Those that have got around every outage, once the trial is finished. */
+  unchecked: readonly string[] = [];
   readonly #calls = new Map<string, Call>();
   #writes = 0;
   /** The keys and numbers of the first writes. */
@@ -79,7 +81,8 @@ export class LoadTrial {
     const calls = [...this.#calls.values()];
     const outages = (): AsyncIterable<Outage> => clients.outagesAt(home);
     const open: Outage['open'] = (limit) => clients.open(home, limit);
-    await repeatDuringOutage({ run: session.run, signal, operations: session, calls, tried, outages, open });
+    const repetition = { run: session.run, signal, operations: session, calls, tried, outages, open };
+    this.unchecked = await repeatDuringOutage(repetition);
   }
 }
 

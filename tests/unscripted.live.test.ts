@@ -58,6 +58,9 @@ async function test(client: Client) {
 
 const HIDES = { dequeue: 'return ask().catch(() => null);' };
 const BEGIN = `await db.ask('begin')`;
+/** Takes the steps for the results if the request that commits them gets no answer. */
+const SWALLOWING = 'const results = await ask().catch(() => value.map(([f, k, v]) => [f, k, v ?? []]))';
+const RESET = `await db.ask('begin').catch(() => null)`;
 const LONG = { tags: 'long' };
 
 describe.concurrent('a client', { timeout: 120_000 }, () => {
@@ -99,6 +102,11 @@ describe.concurrent('a client', { timeout: 120_000 }, () => {
     'txn hides errors: it reported a rollback',
   );
   refused(
+    'its txn ignores only the error of its commit, which is not its last request',
+    { workload: 'list-append', bodies: { txn: `${BEGIN}; ${SWALLOWING}; ${RESET}; return results;` } },
+    'txn hides errors: it reported a success although its commit got no answer',
+  );
+  refused(
     'it does not say that its queue is in memory',
     { workload: 'queue', inMemory: true, nemesis: 'kill' },
     'a write has changed no file',
@@ -132,6 +140,10 @@ describe.concurrent('a client', { timeout: 120_000 }, () => {
   passes('its txn reports a rollback only before the commit', {
     workload: 'list-append',
     bodies: { txn: `try { ${BEGIN}; } catch { return false; } return ask();` },
+  });
+  passes('its txn ignores the error of a request after the commit', {
+    workload: 'list-append',
+    bodies: { txn: `${BEGIN}; const results = await ask(); ${RESET}; return results;` },
   });
   passes(
     'its acquire throws its refusals',
@@ -183,6 +195,28 @@ describe.concurrent('a client', { timeout: 120_000 }, () => {
       ...['--nemesis', 'none', '--time', '1s', '--results', join(folder, `finds-${manner}`)],
     );
     expect([exitCode, stderr.includes('book hides errors')], stderr).toEqual([verdict, manner === 'hides']);
+  });
+
+  it.for([
+    ['leaves a violation after a fault open if its program gets around every outage', false, EXIT.unknown],
+    ['gets a verdict on the server if such a program is trusted', true, EXIT.invalid],
+  ] as const)('%s', async ([, isTrusted, verdict], { expect }) => {
+    const source = `import { defineCommandClient, defineSystem } from 'faultline';
+      export default defineSystem({ name: 'mine', workloads: ['seats'], durable: true, trustClient: ${isTrusted},
+        start(node) {
+          const { host, port } = node.listen('client');
+          return [process.execPath, ${helper('server.mjs')}, host, String(port)];
+        },
+        client: defineCommandClient({
+          command: [process.execPath, ${helper('program.mjs')}, 'reports', 'advertised'],
+        }) });`;
+    const { exitCode, stdout, stderr } = await faultline(
+      ...['test', '--plugin', file(`around-${isTrusted}.mjs`, source), '--plugin', SEATS, '--concurrency', '2'],
+      ...['--nodes', '1', '--links', 'relays', '--seed', '1', '--nemesis', 'kill', '--fault-length', '300ms'],
+      ...['--time', '4s', '--results', join(folder, `around-${isTrusted}`)],
+    );
+    const output = stdout + stderr;
+    expect([exitCode, output.includes('trustClient')], output).toEqual([verdict, !isTrusted]);
   });
 
   it('is refused by doctor too', async ({ expect }) => {

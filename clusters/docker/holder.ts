@@ -28,7 +28,7 @@ export interface HolderRequest {
   /** Names of all nodes, in order. */
   readonly nodes: readonly string[];
   readonly publish: PublishedPorts;
-  /** Whether the run uses link faults. Only then does the agent get NET_ADMIN. */
+  /** Whether the run uses link faults or the links to clients. Only then does the agent get NET_ADMIN. */
   readonly links: boolean;
   /** Whether the power layer covers the data folder. */
   readonly power?: boolean;

@@ -21,7 +21,7 @@ import { Holder, VOLUME_DIR } from './holder.js';
 import { ensureImage } from './image/ensure.js';
 import { lookInto, requireGlibc, requireNative } from './image/foreign.js';
 import { imageId } from './image/request.js';
-import { linkCapabilities, needsLinks } from '../shared/links/means.js';
+import { linkCapabilities, needsLinks, withWantedLinks } from '../shared/links/means.js';
 import type { AgentClient } from '../shared/helpers/agent-requests.js';
 import type { NetMember } from '../shared/links/agent-net.js';
 import { AgentClientLinks } from '../shared/links/agent-client-links.js';
@@ -49,6 +49,8 @@ interface Site {
   readonly network: RunNetwork;
   readonly image: string;
   readonly ports: ReadonlyMap<string, number>;
+  /** Whether their agents may change the rules for packets. */
+  readonly hasLinks: boolean;
 }
 
 /** A node whose holder is running. */
@@ -77,7 +79,8 @@ export async function provisionDocker(request: ProvisionRequest, context: Cluste
   const random = request.random.fork(`network of ${runId}`);
   const network = await createNetwork(engine, { runId, random });
   signal.throwIfAborted();
-  const site = { engine, network, ports, image: images.helperImage };
+  const hasLinks = needsLinks(withWantedLinks(request, report.means));
+  const site = { engine, network, ports, image: images.helperImage, hasLinks };
   const seats = await allOf(context.names.map((name, index) => startHolder(name, index, site, request, context)));
   signal.throwIfAborted();
   const peerPorts = request.peerPorts.flatMap((port) => ports.get(port) ?? []);
@@ -164,7 +167,7 @@ async function requireImage(docker: Docker, name: string): Promise<void> {
 async function startHolder(
   name: string,
   index: number,
-  { engine: { docker, host }, network, image, ports }: Site,
+  { engine: { docker, host }, network, image, ports, hasLinks }: Site,
   request: ProvisionRequest,
   { names, defer, onLost }: ClusterContext,
 ): Promise<Seat> {
@@ -178,7 +181,7 @@ async function startHolder(
     network,
     nodes: names,
     publish: publishedPorts({ ...request, ports, index, host }),
-    links: needsLinks(needs),
+    links: hasLinks,
     power: needs.includes('power-loss'),
     volumeBytes: VOLUME_BYTES,
     log,

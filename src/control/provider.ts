@@ -61,6 +61,8 @@ export interface ProvisionRequest {
   readonly packages?: readonly string[];
   /** The capabilities that the run's nemeses will use. The cluster prepares only these. */
   readonly needs: readonly Capability[];
+  /** Asks for `Cluster.clientLinks` although no fault needs them. A cluster that cannot give them ignores this. */
+  readonly wantsClientLinks?: boolean;
   /** Asks for a proxy between an application and each of its databases. See `Cluster.statements`. */
   readonly tapsStatements?: boolean;
   /** What a run that takes the nodes over may need in addition. See `Cluster.handOver`. */

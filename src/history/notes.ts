@@ -220,6 +220,9 @@ export const STUCK_CLIENT = 'stuck-client';
 /** The runner's note of a mistake in the client that has shown only after the history's last call. */
 export const REFUSED_CLIENT = 'refused-client';
 
+/** The runner's note of the operations that could not be checked for hidden errors. Its value lists their names. */
+export const UNCHECKED_OPERATIONS = 'unchecked-operations';
+
 /** The runner's note of the findings among a trial's operations that later events may undo. */
 export const DOUBTED_IN_TRIAL = 'doubted-in-trial';
 

@@ -96,6 +96,7 @@ const SHAPES = {
       appointsLeaders: z.boolean().optional(),
       survivesOneLoss: z.boolean().optional(),
       readsClockFile: z.boolean().optional(),
+      trustClient: z.boolean().optional(),
       oneLeaderPerTerm: z.union([z.boolean(), METHOD]).optional(),
       statusMs: SPAN,
       ...OPTIONAL,

@@ -249,6 +249,8 @@ export interface System<Options = unknown> extends LogPatterns {
    * return `wallMs`.
    */
   readonly readsClockFile?: boolean;
+  /** Set if the client is known to report all its errors, even where faultline cannot check that. */
+  readonly trustClient?: boolean;
   /**
    * The container image for the nodes. Defaults to faultline's own image, which is Debian with Node.js. Its Python is
    * `python3-minimal`, which lacks much of the standard library, such as asyncio. The package `python3` has it all.
@@ -389,6 +391,13 @@ export interface ClientAdapter<Options = unknown> {
    * mistake in the client. The run then gets no verdict.
    */
   examine?(run: Run<Options>, signal: AbortSignal): Promise<void>;
+  /** Whether it is a program or has a native driver, so that only the nodes may be able to cut it off in `examine`. */
+  isOpaque?(): boolean;
+  /**
+   * Called after `examine`. Names the operations that it could not check for hidden errors. A violation that such an
+   * error could explain makes the run UNKNOWN.
+   */
+  uncheckedOperations?(run: Run<Options>): readonly string[];
   /**
    * For a client that applies the call timeout to each request of a call, and whose `setup` makes every kind of call:
    * returns the limits that follow from how long those took. Called after `setup`.

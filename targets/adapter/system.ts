@@ -1,3 +1,4 @@
+import { clientCode } from '../../src/control/native-clients.js';
 import { FaultlineError } from '../../src/errors.js';
 import { takesRules, withRules } from '../../src/plugin/call-rules.js';
 import type { ClientAdapter, Run, System } from '../../src/plugin/system.js';
@@ -16,7 +17,7 @@ export function withUsersRules(system: System): System {
   return takesRules(client) || client.command !== undefined ? { ...system, client: ruledClient(system) } : system;
 }
 
-function ruledClient({ name, client }: System): ClientAdapter {
+function ruledClient({ name, client, trustClient }: System): ClientAdapter {
   /** By cluster, because a fault may get a copy of the run. */
   const sessions = new WeakMap<Run['cluster'], AdapterSession>();
   const sessionOf = (run: Run): AdapterSession => {
@@ -41,6 +42,8 @@ function ruledClient({ name, client }: System): ClientAdapter {
       examineAdapter(sessionOf(run), client, signal).catch((error: unknown) => {
         throw naming(name, error);
       }),
+    isOpaque: () => client.command !== undefined || clientCode.hasNativeModule,
+    uncheckedOperations: (run) => (trustClient === true ? [] : sessionOf(run).loadTrial.unchecked),
   };
   if (!takesRules(client)) return examined;
   return {

@@ -78,7 +78,8 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
   trustClient: {
     example: 'true',
     meaning:
-      'Blames wrong answers in the trial, and malformed ones in ' + 'the load, on the server rather than on the file.',
+      'Blames the server rather than the file for wrong answers in the trial, malformed ones in the load, and ' +
+      'violations that an unchecked operation could explain.',
   },
   valueBytes: {
     example: '1_000_000',

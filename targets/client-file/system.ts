@@ -1,4 +1,5 @@
 import type { Node } from '../../src/control/cluster.js';
+import { clientCode } from '../../src/control/native-clients.js';
 import { isTransaction } from '../../src/history/changes.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import type { Run } from '../../src/plugin/system.js';
@@ -59,6 +60,8 @@ export function systemOf(file: ClientFile): DeployedSystem {
       // Every call into the file has its own limit.
       setupMs: Infinity,
       examine: (run, signal) => inSession(run, (session) => examine(session, signal)),
+      isOpaque: () => (file.program ?? file.command) !== undefined || clientCode.hasNativeModule,
+      uncheckedOperations: (run) => (file.isTrusted ? [] : (sessionOf(run.cluster.nodes)?.loadTrial.unchecked ?? [])),
       isUntried: ({ workload }) => !file.isTrusted && !workloads[workload]?.trial?.length,
       wrongAnswerInTrial: (run) => sessionOf(run.cluster.nodes)?.wrongAnswer,
       // With `command`, each client is a new process anyway.

@@ -53,8 +53,8 @@ type Finding = 'right' | 'wrong' | 'unanswered' | 'unclear';
 export const OPEN_MS = 5000;
 /** How long a read may lag behind in the first attempt, and in the others. */
 const LAG_MS = 3000;
-const REPEAT_LAG_MS = 100;
-const POLL_MS = 25;
+export const REPEAT_LAG_MS = 100;
+export const POLL_MS = 25;
 /** A server may miss a value now and then, but a function that hides errors does so every time. */
 const ATTEMPTS = 10;
 /** How often an experiment may fail for other reasons, such as a busy machine. */
@@ -241,7 +241,7 @@ async function becomesRight(client: Client, key: string, step: TrialStep, lagMs:
   }
 }
 
-function lagLimitMs({ run }: OutageTrial): number {
+export function lagLimitMs({ run }: Pick<OutageTrial, 'run'>): number {
   return Math.min(LAG_MS, recoveryLimitMs(run.system));
 }
 

@@ -1,6 +1,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { clientFence } from '../../src/fence/client-fence.js';
 import { onSocketWrite, whenConnected } from '../../src/plugin/socket-writes.js';
+import type { Run } from '../../src/plugin/system.js';
+import { portsOf } from './relays.js';
 
 /** The ports that a client talks to. Those of a native driver or a container stay unseen. */
 export class Peers implements Disposable {
@@ -18,6 +20,12 @@ export class Peers implements Disposable {
 
   watching<T>(work: () => Promise<T>): Promise<T> {
     return this.#scope.run(true, work);
+  }
+
+  /** Whether the client was seen to go around the relays at these ports. */
+  hasDetour(relays: ReadonlySet<number>, run: Run): boolean {
+    const others = this.dialed.difference(relays);
+    return !this.written.isSubsetOf(relays) || portsOf(run).some(({ target }) => others.has(target.port));
   }
 
   [Symbol.dispose](): void {

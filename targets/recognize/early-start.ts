@@ -10,7 +10,10 @@ import { isPreparedFor } from './expected-needs.js';
 import { withStartLogs } from './start-logs.js';
 import { PORTS } from '../system.js';
 
-type EarlyRequest = Pick<ProvisionRequest, 'nodeCount' | 'deployment' | 'laterNeeds' | 'waiting' | 'signal'>;
+type EarlyRequest = Pick<
+  ProvisionRequest,
+  'nodeCount' | 'deployment' | 'laterNeeds' | 'wantsClientLinks' | 'waiting' | 'signal'
+>;
 
 /** Nodes that are provisioned before there is a run, to read their settings. A run may take them over. */
 export class EarlyStart {

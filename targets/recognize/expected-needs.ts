@@ -9,7 +9,7 @@ import { wantsCrashPoints, wantsErrorPoints, type PointOptions } from '../../run
 import { wantsWatchedReads } from '../../runner/run/plan/watched-reads.js';
 import { FULL_DISK } from '../../runner/store/deployed.js';
 
-export type FaultOptions = PointOptions & Partial<Pick<TestOptions, 'option'>>;
+export type FaultOptions = PointOptions & Partial<Pick<TestOptions, 'option' | 'client'>>;
 export type UsualDatabase = Pick<KnownDatabase, 'usuallySurvivesPower' | 'usuallyDurable'>;
 
 /** These put the nodes' data on another file system. The means for all other faults are idle until they are used. */

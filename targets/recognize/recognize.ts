@@ -101,7 +101,9 @@ export async function startAndAsk<T>(
   };
   let answer: T;
   try {
-    const request = { nodeCount: layout.instances.length, deployment, laterNeeds, waiting, signal };
+    // The user's client may turn out to be one that only the nodes can cut off.
+    const wantsClientLinks = laterNeeds.length > 0 && purpose.options.client !== undefined;
+    const request = { nodeCount: layout.instances.length, deployment, laterNeeds, wantsClientLinks, waiting, signal };
     const ask = (nodes: Omit<Inspection, 'named'>): Promise<T> => question.ask(nodes, start.runId);
     answer = await askStarted(await start.provision(provider, request), candidate, ask, waiting, signal);
   } catch (error) {

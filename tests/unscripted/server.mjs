@@ -9,6 +9,7 @@ const data = new Map();
 const listOf = (key) => data.getOrInsert(key, []);
 const operations = {
   begin: () => null,
+  advertise: () => Number(port),
   enqueue: (key, value) => listOf(key).push(value),
   dequeue: (key) => listOf(key).shift() ?? null,
   drain: (key) => listOf(key).splice(0),

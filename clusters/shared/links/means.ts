@@ -1,4 +1,4 @@
-import { FaultlineError, type Capability, type Support } from '../../../src/index.js';
+import { FaultlineError, type Capability, type ProvisionRequest, type Support } from '../../../src/index.js';
 import { CLIENT_LINKS, reportsTimeout, timeoutHint } from '../../../src/internal.js';
 import type { LinkState } from './link-state.js';
 import type { PacketTrial } from '../helpers/agent-requests.js';
@@ -136,6 +136,14 @@ export function messageSupport({ nft, packets, rawSockets }: LinkMeans): Feature
 export function clientLinkCapability(means: LinkMeans): readonly [Capability, Support] {
   const support = messageSupport(means);
   return [CLIENT_LINKS, support === true ? means.packets : { ok: false, ...support }];
+}
+
+/** The needs of a request, with the links to clients if it wants them and these mechanisms can give them. */
+export function withWantedLinks(
+  { needs, wantsClientLinks }: ProvisionRequest,
+  means: LinkMeans,
+): readonly Capability[] {
+  return wantsClientLinks === true && messageSupport(means) === true ? [...needs, CLIENT_LINKS] : needs;
 }
 
 function reasonOf({ ok: _, ...reason }: Extract<Support, { ok: false }>): Feature {

@@ -93,6 +93,9 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
   readsClockFile:
     'Set it to `true` if the program reads the offset of its clock from a file, so that local nodes get [clock ' +
     'faults without libfaketime](../guide/faults.md).',
+  trustClient:
+    'Set it to `true` if the client reports all its errors. A violation then counts even if [faultline cannot ' +
+    'check that](../guide/your-own-system.md#the-trial-before-the-load).',
   unbearable:
     'The nemeses and kinds of fault that the system is not designed to survive, each with a reason: ' +
     "`{ partition: why, 'disk/lost-directory': why }`. They are skipped.",

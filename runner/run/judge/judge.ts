@@ -135,7 +135,7 @@ async function runCheckers(
     namesNemeses: plan.namesNemeses === true,
   };
   const context = { ...setting, brokenKeys: workload.brokenKeys?.(paired, setting) };
-  const fair = withOwnSideChecked(unlessCopiesUnseen(checkers, paired), paired, { ...facts, plan });
+  const fair = withOwnSideChecked(unlessCopiesUnseen(checkers, paired), paired, { ...facts, plan }, promised);
   const judged = markKnown(await judge(fair, paired, context), plan);
   const isViolated = judged.valid === false && judged.kind === 'safety';
   const mayBeFaultFree = isViolated && workload.choosesExamples !== true;

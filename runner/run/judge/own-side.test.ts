@@ -49,3 +49,38 @@ it('holds replicas to a limit that was stated', async () => {
 it('never excuses a wrong answer', async () => {
   expect((await judged(wrongAnswer, {}))?.valid).toBe(false);
 });
+
+describe('a violation in a run whose client may hide the errors of its writes', () => {
+  const call = (f: string) => ['invoke', 'ok'].map((type) => ({ process: 0, type, f, key: 'k', value: 1 }));
+  const KILL = ['invoke', 'ok'].map((type) => ({ process: 'nemesis/kill', type, f: 'start', value: null }));
+  const NOTE = { process: 'runner', type: 'info', f: 'unchecked-operations', value: ['write'] };
+
+  /** The finding ends with the first read. */
+  async function verdictOf(events: readonly object[], isOfAnswers = true) {
+    const ops = [...events, NOTE].map((event, index) => ({ ...event, index, time: index }) as Op);
+    const finding = { kind: 'stale-read', message: '', ops: [ops.findIndex(({ f }) => f === 'read')] };
+    const checker: Checker = {
+      ...wrongAnswer,
+      check: async () => ({ valid: false, summary: '', anomalies: [finding] }),
+    };
+    const history = History.from(ops);
+    const [fair] = withOwnSideChecked([checker], history, MACHINE, isOfAnswers ? [checker] : []);
+    return (await fair?.check(history, {} as CheckContext))?.valid;
+  }
+
+  it('is withheld if a write has followed a fault', async () => {
+    expect(await verdictOf([...KILL, ...call('write'), ...call('read')])).toBe('unknown');
+  });
+
+  it.each([
+    ['the run has no fault', [...call('write'), ...call('read')]],
+    ['it comes before the first fault', [...call('write'), ...call('read'), ...KILL, ...call('write')]],
+    ['no write lies between the fault and it', [...call('write'), ...KILL, ...call('read'), ...call('write')]],
+  ])('counts if %s', async (_, events) => {
+    expect(await verdictOf(events)).toBe(false);
+  });
+
+  it("counts if it does not rest on the client's answers", async () => {
+    expect(await verdictOf([...KILL, ...call('write'), ...call('read')], false)).toBe(false);
+  });
+});

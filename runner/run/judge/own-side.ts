@@ -8,17 +8,23 @@ import { DOUBTED_IN_TRIAL, isRunnerNote, REFUSED_CLIENT, STUCK_CLIENT } from '..
 import type { CheckContext, Checker, CheckResult, UnknownReason } from '../../../src/plugin/checker.js';
 import { patienceIn } from '../../store/wait-notes.js';
 import { CHECK_RESULTS, identityOf } from '../../shared/trial-findings.js';
+import { hiddenErrorsIn, mayHideErrors } from './hidden-errors.js';
 import { rivalOf, starvedRecovery, starvedRun, type Machine, type Rival } from './starvation.js';
 
-/** Makes each checker withhold the findings that faultline or its machine may have caused. */
+/**
+ * Makes each checker withhold the findings that faultline, its machine or the client may have caused. `ofAnswers` are
+ * those that judge what the client has reported.
+ */
 export function withOwnSideChecked(
   checkers: readonly Checker[],
   history: History,
   machine: Machine,
+  ofAnswers: readonly Checker[] = [],
 ): readonly Checker[] {
   const rival = rivalOf(history, machine);
   const refusal = history.notes.find((op) => isRunnerNote(op, REFUSED_CLIENT));
   const doubted = [history.notes.find((op) => isRunnerNote(op, DOUBTED_IN_TRIAL))?.value ?? []].flat();
+  const withoutHiddenErrors = hiddenErrorFilter(history, ofAnswers);
   return checkers.map((checker) => ({
     ...checker,
     async check(checked, context) {
@@ -30,9 +36,24 @@ export function withOwnSideChecked(
       if (result.valid === 'unknown' || checker.judges === 'coverage')
         return withStarvedRun(result, checker, history, rival);
       if (checker.judges === 'liveness') return unlessDoubted(result, history, rival);
-      return (await withoutWaitFindings(checker, result, checked, context, rival)) ?? result;
+      const unhurried = await withoutWaitFindings(checker, result, checked, context, rival);
+      return withoutHiddenErrors(unhurried ?? result, checker);
     },
   }));
+}
+
+/** Keeps only the findings that no hidden error could explain. If there are none, it asks about the client. */
+function hiddenErrorFilter(history: History, ofAnswers: readonly Checker[]) {
+  const suspectOf = hiddenErrorsIn(history);
+  return (result: CheckResult, checker: Checker): CheckResult => {
+    if (suspectOf === undefined || result.valid !== false) return result;
+    if (!ofAnswers.some(({ name }) => name === checker.name)) return result;
+    const anomalies = result.anomalies.filter((finding) => suspectOf(finding, checker) === undefined);
+    if (anomalies.length > 0) return { ...result, anomalies };
+    const [finding] = result.anomalies;
+    const suspect = finding && suspectOf(finding, checker);
+    return finding && suspect ? withheld(result, mayHideErrors(suspect, finding)) : result;
+  };
 }
 
 function failedTrial(message: string): UnknownReason {

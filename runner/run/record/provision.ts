@@ -137,6 +137,7 @@ export async function provision(plan: Plan, parts: RunParts, sinks: RunSinks, si
   if (provider.virtual === undefined) useTimeoutFactor(plan.timeoutFactor);
   else ignoreTimeoutFactor();
   const ownership = declaredOwnership(provider, parts.deployment);
+  const needs = requestedNeeds(plan, parts);
   sinks.phase?.('provision');
   const provisioned = await (sinks.started ?? provider).provision({
     runId,
@@ -146,7 +147,9 @@ export async function provision(plan: Plan, parts: RunParts, sinks: RunSinks, si
     peerPorts: system.peerPorts,
     clock,
     random: Random.fromSeed(plan.seed).fork('cluster'),
-    needs: requestedNeeds(plan, parts),
+    needs,
+    // They serve the check for hidden errors, which matters only after faults.
+    ...(needs.length > 0 && system.client.isOpaque?.() === true && { wantsClientLinks: true }),
     ...(plan.stepping && { tapsStatements: true }),
     log,
     waiting,

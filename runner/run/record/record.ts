@@ -1,6 +1,6 @@
 import type { Endpoint, ProgramState } from '../../../src/control/cluster.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
-import { REFUSED_CLIENT, STUCK_CLIENT, WRONG_IN_TRIAL } from '../../../src/history/notes.js';
+import { REFUSED_CLIENT, STUCK_CLIENT, UNCHECKED_OPERATIONS, WRONG_IN_TRIAL } from '../../../src/history/notes.js';
 import { groupsOf } from '../../../src/plugin/groups.js';
 import { rememberGroups } from '../../../src/plugin/known-groups.js';
 import type { Run } from '../../../src/plugin/system.js';
@@ -242,6 +242,8 @@ async function examineClient({ run, recorder, goesOn, signal }: Recording): Prom
     recorder.note('runner', REFUSED_CLIENT, messageOf(error));
     throw error;
   });
+  const unchecked = run.system.client.uncheckedOperations?.(run) ?? [];
+  if (unchecked.length > 0) recorder.note('runner', UNCHECKED_OPERATIONS, unchecked);
 }
 
 /** Sets up the client, which includes its trial. A crash of a node that was ready is a finding, and no mistake. */

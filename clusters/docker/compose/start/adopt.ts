@@ -47,6 +47,8 @@ export interface StartedCopy {
   readonly reach: Reach;
   readonly endpoints: readonly Endpoint[];
   readonly agents: readonly AgentClient[];
+  /** Whether those may change the rules for packets. */
+  readonly hasLinks: boolean;
   readonly caches: readonly (WriteCache | undefined)[];
   readonly tap: StatementTap | undefined;
 }
@@ -96,7 +98,8 @@ export async function adoptCopy(
     clientPlace: clientPlaceIn(copy, request.runId),
     warnings: starter.warnings,
     capabilities,
-    ...(links && { net: links.net, clientLinks: links.clientLinks }),
+    ...(links && { net: links.net }),
+    ...(copy.hasLinks && { clientLinks: new AgentClientLinks(membersOf(copy), request.clock) }),
     ...(copy.tap && { statements: copy.tap }),
     // The name filter and the links can be set up only once.
     ...(!hasFaults && { handOver }),
@@ -159,14 +162,16 @@ async function limitMemory(container: Docker.Container, label: string, { facts }
   await withDeadline(`updating ${label}`, container.update(limit));
 }
 
-async function connectAgents(copy: StartedCopy, { needs, clock }: ProvisionRequest, { means }: EngineReport) {
-  const { seats, agents, tap } = copy;
-  const members = seats.flatMap(({ name, target, interfaces }, i) =>
+function membersOf({ seats, agents }: StartedCopy) {
+  return seats.flatMap(({ name, target, interfaces }, i) =>
     agents[i] === undefined ? [] : { name, address: target.host, interfaces, agent: agents[i] },
   );
+}
+
+function connectAgents(copy: StartedCopy, { needs, clock }: ProvisionRequest, { means }: EngineReport) {
+  const { seats, tap } = copy;
   const peerPorts = seats.flatMap((seat) => [seat.port, ...seat.peerPorts]);
   // Packets have the database's port, but a reset also breaks sockets, and those have the proxy's.
   if (tap !== undefined) peerPorts.push(PROXY_PORT);
-  const links = await linkUp(members, { between: 'containers', needs, clock, peerPorts }, means);
-  return { ...links, clientLinks: new AgentClientLinks(members, clock) };
+  return linkUp(membersOf(copy), { between: 'containers', needs, clock, peerPorts }, means);
 }

@@ -8,7 +8,9 @@ import { withDeadline } from '../../deadline.js';
 import { holdLifeline } from '../../engine/lifeline.js';
 import { requireMemory } from '../../examine.js';
 import { connectAgent } from '../../holder.js';
+import { reportOf } from '../../examine.js';
 import { ensureImage } from '../../image/ensure.js';
+import { needsLinks, withWantedLinks } from '../../../shared/links/means.js';
 import { networksOf, serviceOf } from '../../inspect.js';
 import { EXEC_TIMEOUT_MS, execIn } from '../../program/exec.js';
 import { loadProject } from '../choose/source.js';
@@ -36,7 +38,7 @@ export async function provisionCopy(request: ProvisionRequest, context: ClusterC
 
 /** Starts the containers with what cannot be added later: agents, proxies, power layers and small disks. */
 async function startCopy(request: ProvisionRequest, context: ClusterContext): Promise<StartedCopy> {
-  const { runId, needs, tapsStatements = false, signal, log } = request;
+  const { runId, tapsStatements = false, signal, log } = request;
   const source = await loadProject(request.deployment, signal, { isFresh: true, onProgress: log });
   const { engine, layout } = source;
   const { docker } = engine;
@@ -49,6 +51,8 @@ async function startCopy(request: ProvisionRequest, context: ClusterContext): Pr
   holdLifeline(engine, request.clock, context);
   request.waiting?.("faultline's helper image");
   const { tag: image } = await ensureImage({ engine, mode: 'auto', pull: request.deployment?.pull, log, signal });
+  const report = request.wantsClientLinks === true ? await reportOf(engine, image, signal) : undefined;
+  const needs = report === undefined ? request.needs : withWantedLinks(request, report.means);
   const copy = draftOf(source, { runId, needs, tapsStatements, image });
   const starter = new CopyStarter(source, copy, request);
   context.defer('remove', () => sweepRun(docker, runId));
@@ -95,7 +99,7 @@ async function startCopy(request: ProvisionRequest, context: ClusterContext): Pr
   const targets = seats.map(({ target }) => target);
   const reach = await reachOf(docker, targets, { ...request, image }, context);
   const endpoints = await allOf(targets.map(reach));
-  return { engine, image, starter, logs, seats, reach, endpoints, agents, caches, tap };
+  return { engine, image, starter, logs, seats, reach, endpoints, agents, hasLinks: needsLinks(needs), caches, tap };
 }
 
 /** Creates all containers, and starts the agents if the faults need them. */
