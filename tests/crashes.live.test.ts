@@ -1,7 +1,7 @@
 // @module-tag waiting
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { StoredResults } from '../runner/store/schema.js';
 import { EXIT } from '../src/index.js';
 import { faultline, scratchFolder } from './command.js';
@@ -145,6 +145,37 @@ describe('a server in a shell loop', { timeout: 120_000 }, () => {
     const checked = ['sh', '-c', 'while true; do timeout 0.5 sleep 1; done & while true; do "$@"; done', 'sh'];
     const ran = await testWith({ wrapper: checked }, 50, 'process.exit(0)', '--time', '5s');
     expect(ran.verdict, ran.stderr).toBe('valid');
+  });
+
+  /** Puts a python3 on the PATH that cannot run the watcher of processes. */
+  function breakWatcher(): void {
+    const bin = join(folder, `bin-${runs}`);
+    const path = process.env['PATH'] ?? '';
+    const script = `#!/bin/sh\ncase "$*" in *process-watcher*) exit 1; esac\nPATH='${path}' exec python3 "$@"\n`;
+    mkdirSync(bin);
+    writeFileSync(join(bin, 'python3'), script, { mode: 0o755 });
+    vi.stubEnv('PATH', `${bin}${delimiter}${path}`);
+    onTestFinished(() => void vi.unstubAllEnvs());
+  }
+
+  it('is UNKNOWN if it dies in silence, and its status cannot be read', async () => {
+    breakWatcher();
+    const ran = await testWith({ wrapper }, 5, 'process.exit(3)', '--time', '6s');
+    expect(ran.verdict, ran.stderr).toBe('unknown');
+    expect(ran.headline).toMatch(/^The process node \d+\.cjs of n1 ended, and its wrapper went on/);
+  });
+
+  it('is INVALID if it panics, although its status cannot be read', async () => {
+    breakWatcher();
+    const ran = await testWith(
+      { wrapper },
+      20,
+      "console.log('panic: a gap in the log'), process.exit(2)",
+      '--time',
+      '5s',
+    );
+    expect(ran.verdict, ran.stderr).toBe('invalid');
+    expect(ran.headline).toContain('panic: a gap in the log');
   });
 });
 

@@ -10,15 +10,17 @@ import type {
   LiveInstance,
 } from '../../src/index.js';
 import type { Node, NodeSignal, ProgramEnd, ProgramState, ProvisionRequest } from '../../src/index.js';
-import { formatDuration, hide, instanceOf, SPARED } from '../../src/internal.js';
+import { formatDuration, hide, instanceOf, SPARED, type ChildWatchRequest } from '../../src/internal.js';
 import { Turns } from '../shared/async.js';
 import { SteppedClock } from '../shared/clocks/stepped-clock.js';
+import { ChildWatch } from '../shared/programs/child-watch.js';
 import { ForeignNode } from './foreign-node.js';
 import type { Helpers } from './helper/containers.js';
 import { ContainerLog } from './log.js';
 import { hasOwnLimit, sharedLimitError } from './memory.js';
 import type { PodNet } from './net.js';
 import { isStaying, runningId, statusOf, whyNotRunning, type Pod } from './objects.js';
+import { ProcessLister } from './process-lister.js';
 import type { ProcessHelper, Tracers } from './processes.js';
 import { MAX_GRACE_SECONDS, probeAsCause, removePod, type Removal } from './removal.js';
 import { NEWS_MS, type Seat } from './seat.js';
@@ -53,6 +55,7 @@ interface Life {
   readonly log: ContainerLog;
   readonly sinceMs: number;
   helper?: ProcessHelper | undefined;
+  lister?: ProcessLister;
   /** `starting` lasts until it has its helpers. */
   state: 'starting' | ProgramState;
   /** The fault that is ending it. */
@@ -73,6 +76,7 @@ export class PodNode extends ForeignNode implements Node {
   readonly #turns = new Turns();
   readonly #logsSince: string;
   #life: Life | undefined;
+  #children: ChildWatch | undefined;
   #isClosed = false;
 
   constructor(
@@ -122,6 +126,7 @@ export class PodNode extends ForeignNode implements Node {
     this.#clockFace.close();
     await this.#turns.idle();
     this.#life?.log.stop();
+    this.#life?.lister?.close();
     await this.#life?.helper?.[Symbol.asyncDispose]();
   }
 
@@ -132,6 +137,11 @@ export class PodNode extends ForeignNode implements Node {
 
   expectEnd(expected: boolean): void {
     if (this.#life !== undefined) this.#life.mayEnd = expected;
+  }
+
+  async watchChildren(request: ChildWatchRequest): Promise<void> {
+    this.#children = new ChildWatch(request, this.site.clock);
+    if (this.#life !== undefined && this.#isUp()) await this.#showTo(this.#children, this.#life);
   }
 
   async lastEnd(): Promise<ProgramEnd | undefined> {
@@ -226,7 +236,26 @@ export class PodNode extends ForeignNode implements Node {
       await life.helper?.setClock({ offsetMs: this.#clockFace.offsetMs }).catch(() => undefined);
     await this.site.net?.joined(this.index);
     if (life.state === 'starting') life.state = 'running';
+    if (this.#children !== undefined) void this.#showTo(this.#children, life);
     this.seat.watch.notify();
+  }
+
+  /** The program's image may have no shell, so the processes are listed in the helper if there is one. */
+  async #showTo(watch: ChildWatch, life: Life): Promise<void> {
+    const { name: pod, uid } = life.pod.metadata;
+    const place = { pod, container: life.helper?.container ?? this.#container, containerId: life.containerId };
+    const lister = new ProcessLister(this.site.helpers.kubectl, place);
+    life.lister = lister;
+    const isOver = (): boolean => this.#isClosed || life.state === 'stopped';
+    const incarnation = {
+      logPath: join(this.logDir, `${this.instance.label}.log`),
+      mayEnd: () => isOver() || life.fault !== undefined || life.mayEnd === true || !isStaying(this.seat.pod, uid),
+      // The shell ends with the container, sooner than Kubernetes reports that.
+      hasCrashed: async () => (await lister.list()).length === 0 && life.fault === undefined,
+    };
+    const { begun, done } = watch.poll(() => lister.list(), incarnation, isOver);
+    done.finally(() => lister.close()).catch(this.site.onLost);
+    await begun;
   }
 
   /** Whether a container has ended or is about to, which explains why its helper has. */
@@ -248,6 +277,7 @@ export class PodNode extends ForeignNode implements Node {
     const { exitCode: code, reason } = ends.find((end) => end?.containerID === life.containerId) ?? {};
     life.state = 'stopped';
     life.endedNs = this.site.clock.now();
+    life.lister?.close();
     void life.helper?.[Symbol.asyncDispose]();
     const tail = life.log.tail();
     life.end =

@@ -10,7 +10,7 @@ import type { Target } from './selection.js';
 const PROGRAM = ['node', '/opt/faultline/pod-processes.js'];
 const START_MS = 60_000;
 
-export type ProcessHelper = HelperClient<typeof PROCESS_REQUESTS>;
+export type ProcessHelper = HelperClient<typeof PROCESS_REQUESTS> & { readonly container: string };
 
 /** Starts a helper for each start of one node's container, because it ends together with that. */
 export class Tracers {
@@ -52,8 +52,8 @@ export class Tracers {
       securityContext: this.#access,
       targetContainerName: this.target.container.name,
     };
-    const { child } = await this.helpers.visit(pod, spec, [...PROGRAM, id]);
-    return connectHelper(PROCESS_REQUESTS, {
+    const { child, container } = await this.helpers.visit(pod, spec, [...PROGRAM, id]);
+    const client = connectHelper(PROCESS_REQUESTS, {
       name: this.target.label,
       input: child.stdin,
       output: child.stdout,
@@ -61,5 +61,6 @@ export class Tracers {
       onEvent: () => undefined,
       onGone,
     });
+    return { ...client, container };
   }
 }

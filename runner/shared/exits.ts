@@ -14,7 +14,7 @@ import { withShortPanic } from './panics.js';
 /** How a program ends that has exceeded its own memory limit. */
 export const OUT_OF_MEMORY = 'out of memory';
 
-/** How a process ends whose status the kernel has not kept. */
+/** How a process ends whose status faultline could not read. */
 export const UNKNOWN_STATUS = 'an unknown status';
 
 const FATAL_SIGNALS: readonly string[] = ['SIGABRT', 'SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGTRAP'];

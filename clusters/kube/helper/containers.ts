@@ -97,6 +97,8 @@ export async function addContainer(kubectl: Kubectl, pod: Pod, container: Contai
 
 /** A program in a helper container. */
 export interface Program {
+  /** The name of that container. */
+  readonly container: string;
   readonly child: ChildProcessWithoutNullStreams;
   /** The end of what it and kubectl have written to standard error. */
   readonly complaint: () => string;
@@ -135,7 +137,7 @@ export class Helpers {
     const child = this.kubectl.stream(['exec', '--stdin', name, '-c', container.name, '--', ...UNDER_WARDEN, ...argv]);
     let complaint = '';
     child.stderr.setEncoding('utf8').on('data', (text: string) => (complaint = (complaint + text).slice(-2000)));
-    return { child, complaint: () => complaint.trim() };
+    return { container: container.name, child, complaint: () => complaint.trim() };
   }
 }
 

@@ -1,17 +1,20 @@
 /**
  * Notices the deaths that a wrapper hides, such as a shell loop or a supervisor. The program in process-watcher/
- * reports every end of a descendant, and this module picks those that are abnormal in any system.
+ * reports every end of a descendant, and this module picks those that are abnormal in any system. Where that program
+ * cannot run, lists of the processes show the ends, but without their statuses.
  */
 import { statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import type { Clock } from '../../../src/index.js';
+import { NS_PER_MS, type Clock } from '../../../src/index.js';
 import { lastOutput, type ChildDeath, type ChildWatchRequest } from '../../../src/internal.js';
 import { endsWithin } from '../async.js';
 import { tryOr } from '../fallback.js';
 import { readLogEnd } from './log-end.js';
+import type { ListedProcess } from './process-list.js';
+import { ProcessPoll, type ProcessSource } from './process-poll.js';
 
 /** No supervisor sends these, and no program raises them on purpose. */
 const BAD_ACCESSES: readonly string[] = ['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE'];
@@ -22,6 +25,9 @@ const LOG_MS = 100;
 /** A wrapper that exits within this time hides nothing. */
 const WRAPPER_MS = 1000;
 const START_MS = 5000;
+const POLL_MS = 1000;
+/** Without a status, a program that ends sooner is taken for a job that has succeeded, such as a health check. */
+const JOB_MS = 10_000;
 const SIGNAL_BITS = 0x7f;
 const SCRIPT = /^[^-].*\.[a-z]{2,3}$/;
 
@@ -36,19 +42,21 @@ export interface Incarnation {
   readonly answersForMemory?: () => boolean;
 }
 
-interface Descendant {
-  readonly pid: number;
-  readonly parent: number;
-  /** Whether it runs the code of its parent, as a worker or a backend does. Its status means what the parent likes. */
-  readonly isFork: boolean;
-  readonly ports: readonly number[];
-  readonly command: string;
-}
+type Descendant = Omit<ListedProcess, 'start'>;
 
 interface End extends Descendant, Pick<ChildDeath, 'code' | 'signal'> {
   readonly watchedMs: number;
   readonly isOutOfMemory: boolean;
+  /** Set if it was only missing from a list, so that it may have ended a while ago. */
+  readonly hasVanished?: true;
 }
+
+interface Polling {
+  readonly begun: Promise<unknown>;
+  readonly done: Promise<void>;
+}
+
+const VANISHED = { code: null, signal: null, isOutOfMemory: false, hasVanished: true } as const;
 
 /** Watches all incarnations of a node's program. The first shows which processes make up the ready node. */
 export class ChildWatch {
@@ -60,7 +68,7 @@ export class ChildWatch {
   readonly #others = new Set<string>();
   /** The parents of processes that have just died. They may only pass the status on. */
   readonly #bereaved = new Set<number>();
-  #knowsNode = false;
+  #first: Incarnation | undefined;
   /** Where the output since the last death begins in the log. */
   #logStart = 0;
 
@@ -69,20 +77,49 @@ export class ChildWatch {
     this.#clock = clock;
   }
 
-  /** Reads the output of a watcher. Resolves once that is watching, or has failed. */
-  async follow(output: Readable, incarnation: Incarnation): Promise<void> {
-    const isFirst = !this.#knowsNode;
-    this.#knowsNode = true;
+  /** Reads the output of a watcher. Resolves to true once that is watching, or to false if it has failed. */
+  async follow(output: Readable, incarnation: Incarnation): Promise<boolean> {
+    const isFirst = (this.#first ??= incarnation) === incarnation;
     this.#logStart = sizeOf(incarnation.logPath);
-    const begun = Promise.withResolvers<void>();
+    const begun = Promise.withResolvers<boolean>();
     const hear = (line: string): void => {
       const [event, ...fields] = line.split(' ');
       if (event === 'running' && isFirst) this.#learn(descendantIn(fields));
-      if (event === 'watching') begun.resolve();
+      if (event === 'watching') begun.resolve(true);
       if (event === 'ended') this.#judge(endIn(fields), incarnation);
     };
-    createInterface({ input: output }).on('line', hear).on('close', begun.resolve);
-    await endsWithin(begun.promise, START_MS, this.#clock);
+    createInterface({ input: output })
+      .on('line', hear)
+      .on('close', () => begun.resolve(false));
+    // A watcher that is slow to start has not failed.
+    return (await endsWithin(begun.promise, START_MS, this.#clock)) ? begun.promise : true;
+  }
+
+  /**
+   * Lists the processes until `isOver`. `begun` resolves after the first list. `done` also resolves at once if the
+   * ready node has no process whose end could count.
+   */
+  poll(list: ProcessSource, incarnation: Incarnation, isOver: () => boolean): Polling {
+    const isFirst = (this.#first ??= incarnation) === incarnation;
+    const poll = new ProcessPoll();
+    const look = async (): Promise<void> => {
+      const processes = await list();
+      const nowMs = this.#clock.now() / NS_PER_MS;
+      for (const gone of poll.update(processes, nowMs))
+        this.#judge({ ...gone, ...VANISHED, watchedMs: nowMs - gone.foundMs }, incarnation);
+    };
+    const learn = async (): Promise<void> => {
+      await look();
+      for (const process of poll.running) this.#learn(process);
+    };
+    const learning = isFirst ? learn() : Promise.resolve();
+    const repeat = async (): Promise<void> => {
+      while (this.#ports.size + this.#others.size > 0 && !isOver()) {
+        await look();
+        await this.#clock.sleep(POLL_MS);
+      }
+    };
+    return { begun: endsWithin(learning, START_MS, this.#clock), done: learning.then(repeat) };
   }
 
   #learn({ isFork, ports, command }: Descendant): void {
@@ -105,17 +142,21 @@ export class ChildWatch {
   #isAbnormal({ code, signal, isFork, ports, command, watchedMs }: End): boolean {
     if (code === 0) return false;
     const listens = ports.some((port) => this.#ports.has(port));
-    // Without a status, only the loss of a server is suspicious.
-    if (code === null && signal === null) return listens;
     if (listens || (BAD_ACCESSES.includes(signal ?? '') && watchedMs >= PROBE_MS)) return true;
     if (isFork) return false;
-    return this.#servers.has(command) || (this.#others.has(command) && watchedMs >= this.#request.setupMs);
+    if (this.#servers.has(command)) return true;
+    // A script waits with sleep, which is meant to end however long it runs.
+    const mayBeJob = code === null && signal === null && (watchedMs < JOB_MS || nameOf(command) === 'sleep');
+    return this.#others.has(command) && watchedMs >= this.#request.setupMs && !mayBeJob;
   }
 
-  async #report({ code, signal, command, isOutOfMemory }: End, incarnation: Incarnation): Promise<void> {
+  async #report(end: End, incarnation: Incarnation): Promise<void> {
+    const { code, signal, ports, command, isOutOfMemory, hasVanished } = end;
+    // The last lines may then be those of another process, or of an orderly end. The search of the log judges them.
+    const isVague = hasVanished === true || (code === null && signal === null && ports.length === 0);
     const exceededMemory = isOutOfMemory && incarnation.answersForMemory?.() === true;
     await this.#clock.sleep(LOG_MS);
-    const tail = lastOutput(readLogEnd(incarnation.logPath, this.#logStart));
+    const tail = isVague ? '' : lastOutput(readLogEnd(incarnation.logPath, this.#logStart));
     this.#logStart = sizeOf(incarnation.logPath);
     await this.#clock.sleep(WRAPPER_MS);
     if (await incarnation.hasCrashed()) return;

@@ -13,12 +13,13 @@ import {
 import { lastOutput, spawn, stretched } from '../../../src/internal.js';
 import { endsWithin } from '../async.js';
 import { PYTHON_OPTIONS } from '../links/queue-program.js';
-import type { ChildWatch } from './child-watch.js';
+import type { ChildWatch, Incarnation } from './child-watch.js';
 import { Family, familyMark } from './family.js';
 import { groupGuard } from './group-guard.js';
 import type { ProcessName } from './ledger.js';
 import { readLogEnd } from './log-end.js';
 import type { Command, NodeHome } from './node-home.js';
+import { describeProcesses } from './process-list.js';
 import { findProcess, signalGroup, type ProcessInfo } from './process-table.js';
 
 /** How long the operating system may take to kill, stop or resume all processes. */
@@ -142,22 +143,30 @@ export class Program implements ProcessName {
     this.#mayEnd = expected;
   }
 
-  /** Lets `watch` see how the descendants end, until the program does. It sees nothing without Linux and python3. */
+  /** Lets `watch` see how the descendants end, until the program does. */
   async showTo(watch: ChildWatch): Promise<void> {
-    if (process.platform !== 'linux') return;
+    const incarnation = {
+      logPath: this.#logPath,
+      mayEnd: () => this.#asked || this.#mayEnd,
+      hasCrashed: async () => (await this.isOver()) && this.#hasCrashed,
+    };
+    if (await this.#startWatcher(watch, incarnation)) return;
+    const list = () => describeProcesses(this.living());
+    await watch.poll(list, incarnation, () => this.#ended).begun;
+  }
+
+  /** Returns false without Linux 5.3 and a working python3. */
+  async #startWatcher(watch: ChildWatch, incarnation: Incarnation): Promise<boolean> {
+    if (process.platform !== 'linux') return false;
     const watcher = spawn('python3', [...PYTHON_OPTIONS, WATCHER, String(this.pid)], {
       cwd: '/',
       stdio: ['pipe', 'pipe', 'ignore'],
       detached: true,
     });
     watcher.on('error', () => undefined);
-    if (watcher.pid === undefined) return;
+    if (watcher.pid === undefined) return false;
     void this.#gone.then(() => watcher.kill('SIGKILL'));
-    await watch.follow(watcher.stdout, {
-      logPath: this.#logPath,
-      mayEnd: () => this.#asked || this.#mayEnd,
-      hasCrashed: async () => (await this.isOver()) && this.#hasCrashed,
-    });
+    return watch.follow(watcher.stdout, incarnation);
   }
 
   /** Whether the program has exited. If it has just died, waits until its descendants are gone too. */

@@ -146,10 +146,10 @@ function doubtAbout(exit: Exit, scene: Scene): Doubt | undefined {
   }
   if (how === UNKNOWN_STATUS && mayBeDeliberate === true && exit.line === undefined) {
     return {
-      summary: 'a server ended with an unknown status',
-      brief: `The server of ${node} ended, and its wrapper went on.`,
-      message: `No fault explains the end of ${child}. Only Linux 6.15 or later shows whether it was a crash.`,
-      advice: `Is it restarted on purpose? Then add '${child}' to ignoredLogPatterns. If not, it has crashed.`,
+      summary: 'a process ended with an unknown status',
+      brief: `The process ${clip(child ?? '', MAX_NAME)} of ${node} ended, and its wrapper went on.`,
+      message: `No fault explains the end of ${child}. Its exit status is unknown, so it may have crashed.`,
+      advice: `Does it end on purpose? Then add '${child}' to ignoredLogPatterns. If not, it has crashed.`,
     };
   }
   return undefined;

@@ -5,6 +5,7 @@ import { SpanIndex } from '../../../src/history/spans.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { LogTimes } from '../../analysis/log-lines.js';
+import { UNKNOWN_STATUS } from '../../shared/exits.js';
 import { logMessage } from '../../shared/log-text.js';
 import type { LogSize, NodeLog } from '../../store/log-growth.js';
 import type { Plan, StoredLogPatterns } from '../../store/schema.js';
@@ -81,7 +82,9 @@ export function logSearchOf(
 function exitsIn({ notes }: AnalyzedHistory): LogSearch['exits'] {
   const all = notes.flatMap((op) => {
     const exit = exitNote(op);
-    return exit === undefined ? [] : { ...exit, time: op.time };
+    // An end without a status or a reason must not hide what the log says about it.
+    const isBlank = exit?.how === UNKNOWN_STATUS && exit.line === undefined;
+    return exit === undefined || isBlank ? [] : { ...exit, time: op.time };
   });
   const exits = new Map<string, Exits>();
   for (const [node, ofNode] of groupBy(all, (exit) => exit.node)) {
