@@ -11,6 +11,7 @@ const LONG_EXPONENT = /[eE][+-]?\d{1001}/;
 /** With the flag `u`, a long string would overflow the stack. */
 const PLAIN_STRING = /"[ !#-[\]-\uffff]*"/y;
 const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
+const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const SPACE = /[ \t\r\n]*/y;
 const WORD = /true|false|null/y;
@@ -21,6 +22,40 @@ const WORD = /true|false|null/y;
  */
 export function parseJson(text: string): unknown {
   return PERHAPS_INEXACT.test(text) || isPerhapsDeep(text) ? new JsonReader(text).all() : (JSON.parse(text) as unknown);
+}
+
+/** A name that an object has twice, with different values. */
+export interface RepeatedField {
+  readonly name: string;
+  /** Where the second one begins, from 0, in UTF-16 code units. */
+  readonly offset: number;
+}
+
+/**
+ * Finds a field, at any depth, whose value the parser has dropped for another of the same name. `parsed` is what the
+ * text was parsed to. The text is read again only if it may have more fields than that value.
+ */
+export function repeatedFieldIn(text: string, parsed: unknown): RepeatedField | undefined {
+  if (maxFieldsIn(text) <= fieldsOf(parsed)) return undefined;
+  const reader = new JsonReader(text);
+  reader.all();
+  return reader.repeated;
+}
+
+/** The colon of a field follows a quote or a blank, unlike those of a date. */
+function maxFieldsIn(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf(':'); at >= 0; at = text.indexOf(':', at + 1))
+    if (text.charCodeAt(at - 1) <= QUOTE) count++;
+  return count;
+}
+
+function fieldsOf(value: unknown): number {
+  if (typeof value !== 'object' || value === null || value instanceof ExactNumber) return 0;
+  let count = 0;
+  if (Array.isArray(value)) for (const item of value) count += fieldsOf(item);
+  else for (const name in value) count += 1 + fieldsOf(value[name as keyof object]);
+  return count;
 }
 
 function isPerhapsDeep(text: string): boolean {
@@ -63,8 +98,13 @@ export class JsonStop extends Error {
   }
 }
 
-/** A JSON parser that follows RFC 8259. */
+/**
+ * A JSON parser that follows RFC 8259. JSON.parse hides repeated fields and the position of many errors, and is slower
+ * with a reviver. The package lossless-json builds each string by characters, which takes 75 times as long.
+ */
 export class JsonReader {
+  /** The first field that has replaced a different value. */
+  repeated: RepeatedField | undefined;
   #at = 0;
   readonly #text: string;
 
@@ -85,10 +125,9 @@ export class JsonReader {
     if (depth > MAX_DEPTH) this.#fail(`nesting of at most ${MAX_DEPTH} levels`);
     switch (this.#text[this.#at]) {
       case '{':
-        // As in JSON.parse, the last duplicate key wins, and `__proto__` is an ordinary key.
-        return Object.fromEntries(this.#items('}', () => this.#member(depth)));
+        return this.#object(depth);
       case '[':
-        return this.#items(']', () => this.#value(depth + 1));
+        return this.#array(depth);
       case '"':
         return this.#string('a string');
       default: {
@@ -101,24 +140,40 @@ export class JsonReader {
     }
   }
 
-  /** Parses comma-separated items up to the closing bracket. */
-  #items<T>(close: string, item: () => T): T[] {
-    const items: T[] = [];
-    this.#at++;
-    this.#skip(SPACE);
-    if (this.#take(close)) return items;
-    do items.push(item());
-    while ((this.#skip(SPACE), this.#take(',')));
-    if (!this.#take(close)) this.#fail(`"," or "${close}"`);
+  #array(depth: number): unknown[] {
+    const items: unknown[] = [];
+    this.#items(']', () => items.push(this.#value(depth + 1)));
     return items;
   }
 
-  #member(depth: number): readonly [string, unknown] {
+  #object(depth: number): Record<string, unknown> {
+    const fields: Record<string, unknown> = {};
+    this.#items('}', () => this.#addField(fields, depth));
+    return fields;
+  }
+
+  /** Parses comma-separated items up to the closing bracket. */
+  #items(close: string, readItem: () => unknown): void {
+    this.#at++;
     this.#skip(SPACE);
+    if (this.#take(close)) return;
+    do readItem();
+    while ((this.#skip(SPACE), this.#take(',')));
+    if (!this.#take(close)) this.#fail(`"," or "${close}"`);
+  }
+
+  /** As in JSON.parse, the last field of a name wins, and `__proto__` is an ordinary name. */
+  #addField(fields: Record<string, unknown>, depth: number): void {
+    this.#skip(SPACE);
+    const offset = this.#at;
     const name = this.#string('a name in double quotes');
     this.#skip(SPACE);
     if (!this.#take(':')) this.#fail('":"');
-    return [name, this.#value(depth + 1)];
+    const value = this.#value(depth + 1);
+    if (this.repeated === undefined && Object.hasOwn(fields, name) && jsonOf(fields[name]) !== jsonOf(value))
+      this.repeated = { name, offset };
+    if (name !== '__proto__') fields[name] = value;
+    else Object.defineProperty(fields, name, { value, enumerable: true, writable: true, configurable: true });
   }
 
   #string(expected: string): string {
