@@ -102,11 +102,16 @@ function systemPrograms(): Readonly<Record<string, string>> {
   return Object.fromEntries(entries);
 }
 
-/**
- * The programs on nodes need zod, and have no node_modules. The other two would slow the start of a command or its
- * report. All other dependencies are installed only once, outside the bundle.
- */
-const BUNDLED = ['commander', 'd3-node', 'zod'];
+/** These are compiled into the bundle. All other dependencies are installed only once, outside it. */
+const BUNDLED = [
+  // The programs on nodes have no node_modules.
+  'zod',
+  // Loading these from their own files would slow the start of a command or its report.
+  'commander',
+  'd3-array',
+  'd3-node',
+  'd3-scale',
+];
 const EXTERNAL = Object.keys(manifest.dependencies).filter((name) => !BUNDLED.includes(name));
 
 /**

@@ -13,7 +13,10 @@ export function quantiles(numbers: Float64Array, shares: readonly number[]): num
   });
 }
 
-/** The number that would be at `rank` if they were sorted, in linear time. Changes their order. */
+/**
+ * The number that would be at `rank` if they were sorted, in linear time. Changes their order. The `quickselect` of
+ * d3-array takes twice as long.
+ */
 function select(numbers: Float64Array, rank: number): number {
   for (let low = 0, high = numbers.length - 1; low < high;) {
     const pivot = numbers[(low + high) >> 1] as number;

@@ -1,3 +1,5 @@
+import { range } from 'd3-array';
+import { scaleLinear, scaleLog } from 'd3-scale';
 import { clockStep, MOST_SECONDS, showClock } from '../../runner/report/charts/clock-time.js';
 import { roundStep } from '../../runner/report/charts/round-step.js';
 
@@ -18,24 +20,29 @@ const MIN_LOG_VALUE = 0.01;
 export function linearAxis(values: readonly number[], label: Label): Axis {
   const highest = Math.max(0, ...values) || 1;
   const step = roundStep(highest / MAX_INTERVALS);
-  return evenAxis(0, Math.ceil(highest / step) * step, step, label);
+  const intervals = Math.ceil(highest / step);
+  const scale = scaleLinear().domain([0, trimmed(intervals * step)]);
+  return axisOf(scale, scale.ticks(intervals), label);
 }
 
 /** A logarithmic axis of whole powers of ten that covers all values. */
 export function logAxis(values: readonly number[], label: Label): Axis {
-  const log = (value: number): number => Math.log10(Math.max(MIN_LOG_VALUE, value));
-  const powers = values.length === 0 ? [0] : values.map(log);
+  const powers = values.length === 0 ? [0] : values.map((value) => Math.log10(Math.max(MIN_LOG_VALUE, value)));
   const from = Math.floor(Math.min(...powers));
   const to = Math.max(from + 1, Math.ceil(Math.max(...powers)));
-  const { place, ticks } = evenAxis(from, to, 1, (power) => label(10 ** power));
-  return { place: (value) => place(log(value)), ticks: ticks.map((tick) => ({ ...tick, value: 10 ** tick.value })) };
+  const scale = scaleLog([10 ** from, 10 ** to], [0, 1]).clamp(true);
+  return axisOf(scale, scale.ticks(to - from), label);
 }
 
 /** An axis of seconds. */
 export function timeAxis(from: number, to: number): Axis {
+  const scale = scaleLinear().domain([from, to]);
   const least = (to - from) / (MAX_INTERVALS + 1);
-  if (to - from > MOST_SECONDS) return evenAxis(from, to, clockStep(least), showClock);
-  return evenAxis(from, to, roundStep(least), (seconds) => showLength(seconds * 1000));
+  if (to - from <= MOST_SECONDS)
+    return axisOf(scale, scale.ticks((to - from) / roundStep(least)), (seconds) => showLength(seconds * 1000));
+  const step = clockStep(least);
+  const ticks = range(Math.ceil(from / step), Math.floor(to / step) + 1).map((i) => i * step);
+  return axisOf(scale, ticks, showClock);
 }
 
 /** Milliseconds without trailing zeros: `0.5 ms`, `30 s`. */
@@ -50,13 +57,8 @@ export function rateLabel(rate: number): string {
   return rate < 1000 ? `${trimmed(rate)}/s` : `${trimmed(rate / 1000)}k/s`;
 }
 
-function evenAxis(from: number, to: number, step: number, label: Label): Axis {
-  const first = Math.ceil(trimmed(from / step));
-  const values = Array.from({ length: Math.floor(trimmed(to / step)) - first + 1 }, (_, i) => (first + i) * step);
-  return {
-    place: (value) => (value - from) / (to - from),
-    ticks: values.map((value) => ({ value, label: label(value) })),
-  };
+function axisOf(place: Axis['place'], ticks: readonly number[], label: Label): Axis {
+  return { place, ticks: ticks.map((value) => ({ value, label: label(value) })) };
 }
 
 /** Removes floating-point noise. */

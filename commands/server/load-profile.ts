@@ -1,12 +1,12 @@
 import { dirname } from 'node:path';
 import { isLongReader, type Op } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
+import { quantile } from '../../runner/report/charts/quantile.js';
 import { roundStep } from '../../runner/report/charts/round-step.js';
 import { MOST_SPANS, sharesOf } from '../../runner/report/charts/shares.js';
 import type { Range } from './line-chart.js';
 import { RunTracker, skimEvent } from './live/run-tracker.js';
 import { Tail } from './live/tail.js';
-import { quantile } from './statistics.js';
 import { readRunFiles } from './run-files.js';
 
 /** The operations that completed in one interval. */

@@ -1,3 +1,4 @@
+import { quantile } from '../../runner/report/charts/quantile.js';
 import type { Range } from './line-chart.js';
 
 /** The minimum number of values for estimating the usual range. */
@@ -7,14 +8,9 @@ const DEVIATIONS = 3 * 1.4826;
 /** A change below this share of the median is never unusual, however steady the values are. */
 const MIN_CHANGE = 0.1;
 
-/** The value below which the share `q` of all values lies. Null if there are none. */
-export function quantile(values: readonly number[], q: number): number | null {
-  return new Float64Array(values).sort()[Math.floor(q * values.length)] ?? null;
-}
-
 /** The range of the values without their outliers. */
 export function usualRange(values: readonly number[]): Range | undefined {
-  const median = quantile(values, 0.5);
+  const median = quantile([...values], 0.5);
   if (median === null || values.length < MIN_VALUES) return undefined;
   const deviations = values.map((value) => Math.abs(value - median));
   const spread = Math.max(DEVIATIONS * (quantile(deviations, 0.5) ?? 0), MIN_CHANGE * median);

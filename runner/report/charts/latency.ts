@@ -7,7 +7,7 @@ import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { forEachCompleted, OUTCOME_WORDS, OUTCOMES, type Outcome } from './completed.js';
 import { drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE, type Frame } from './frame.js';
 import { prevailing } from './histogram.js';
-import { quantiles } from './quantiles.js';
+import { quantile } from './quantile.js';
 
 /** Side of a cell in pixels: points within one cell are drawn once, so that a chart of any history stays small. */
 const CELL = 5;
@@ -148,8 +148,8 @@ function quantilesOf(history: History, end: number): readonly (Readonly<Record<'
       latencies[count++] = latencyMs(history.invokedAt(row), history.completedAt(row));
     }
     if (count < MIN_SAMPLES) return undefined;
-    const [p50 = 0, p99 = 0] = quantiles(latencies.subarray(0, count), [0.5, 0.99]);
-    return { p50, p99 };
+    const measured = latencies.subarray(0, count);
+    return { p50: quantile(measured, 0.5) ?? 0, p99: quantile(measured, 0.99) ?? 0 };
   });
 }
 

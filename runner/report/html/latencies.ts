@@ -3,7 +3,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { showCount, showMs } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
 import { OUTCOMES } from '../browser/viewer/format.js';
-import { quantiles } from '../charts/quantiles.js';
+import { quantile } from '../charts/quantile.js';
 import { html, type Markup, type Part } from './escape.js';
 import type { OutcomeName } from './operations.js';
 import { outcomeMark, section, tableOf } from './parts.js';
@@ -51,7 +51,7 @@ function groupsOf(history: History): readonly Group[] {
 }
 
 function rowOf({ f, outcome, latencies }: Group): readonly Part[] {
-  const figures = outcome === 'open' ? QUANTILES.map(() => null) : quantiles(latencies, QUANTILES);
+  const figures = QUANTILES.map((share) => (outcome === 'open' ? null : quantile(latencies, share)));
   return [html`<code>${f}</code>`, outcomeMark(outcome), showCount(latencies.length), ...figures.map(showMs)];
 }
 
