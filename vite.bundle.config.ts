@@ -111,6 +111,7 @@ const BUNDLED = [
   'd3-array',
   'd3-node',
   'd3-scale',
+  'ipaddr.js',
 ];
 const EXTERNAL = Object.keys(manifest.dependencies).filter((name) => !BUNDLED.includes(name));
 

@@ -1,4 +1,7 @@
-/** Reads a command line as a shell would, as far as that is possible without one. */
+/**
+ * Reads a command line as a shell would, as far as that is possible without one. The package shell-quote would not do:
+ * it gives no positions, which are needed to rewrite a word, and takes a line break for a space.
+ */
 
 /** A word with its quoted parts and escaped characters. */
 const WORD = /(?:"(?:\\[^]|[^"\\])*"|'[^']*'|\\[^]|[^\s"'\\])+/g;

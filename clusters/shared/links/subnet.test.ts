@@ -23,7 +23,8 @@ const subnets = fc
 
 /** First and last address. */
 function range({ base, prefix }: Subnet): readonly [number, number] {
-  return [base, base + 2 ** (32 - prefix) - 1];
+  const first = Buffer.from(base.octets).readUInt32BE();
+  return [first, first + 2 ** (32 - prefix) - 1];
 }
 
 describe('subnets', () => {

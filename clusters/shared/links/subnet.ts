@@ -1,35 +1,33 @@
 import { getServers } from 'node:dns';
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
+import ipaddr from 'ipaddr.js';
 import { execFileSync, spawnSync } from '../../../src/internal.js';
 
 /** An IPv4 network: first address and length of the prefix. */
 export interface Subnet {
-  readonly base: number;
+  readonly base: ipaddr.IPv4;
   readonly prefix: number;
 }
 
 /** Parses a network such as `10.1.2.0/24`. Returns undefined for anything else. */
 export function parseSubnet(text: string): Subnet | undefined {
-  const match = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})\/(\d{1,2})$/.exec(text.trim());
-  if (match === null) return undefined;
-  const [a = 0, b = 0, c = 0, d = 0, prefix = 0] = match.slice(1).map(Number);
-  if (Math.max(a, b, c, d) > 255 || prefix > 32) return undefined;
-  return { base: maskTo(((a << 24) | (b << 16) | (c << 8) | d) >>> 0, prefix), prefix };
+  if (!ipaddr.IPv4.isValidCIDRFourPartDecimal(text)) return undefined;
+  const [, prefix] = ipaddr.IPv4.parseCIDR(text);
+  return { base: ipaddr.IPv4.networkAddressFromCIDR(text), prefix };
 }
 
 export function formatSubnet({ base, prefix }: Subnet): string {
-  return `${formatAddress(base)}/${prefix}`;
+  return `${base.toString()}/${prefix}`;
 }
 
 /** The address at an offset within a network. */
 export function addressIn({ base }: Subnet, number: number): string {
-  return formatAddress((base + number) >>> 0);
+  return addressAfter(base, number).toString();
 }
 
 export function overlap(a: Subnet, b: Subnet): boolean {
-  const prefix = Math.min(a.prefix, b.prefix);
-  return maskTo(a.base, prefix) === maskTo(b.base, prefix);
+  return a.base.match(b.base, Math.min(a.prefix, b.prefix));
 }
 
 /** The local routes, except the default route. Empty if they cannot be read. */
@@ -55,9 +53,8 @@ export function parseRoutes(text: string): readonly Subnet[] {
     .flatMap((line) => {
       const fields = line.split('\t');
       const [destination, mask] = [fields[1], fields[7]].map((hex) => littleEndian(hex ?? ''));
-      if (destination === undefined || mask === undefined) return [];
-      const prefix = mask.toString(2).split('1').length - 1;
-      return isDefault(prefix) ? [] : [{ base: maskTo(destination, prefix), prefix }];
+      const prefix = mask?.prefixLengthFromSubnetMask() ?? 0;
+      return destination === undefined || isDefault(prefix) ? [] : [{ base: destination, prefix }];
     });
 }
 
@@ -92,9 +89,10 @@ const RANGES = [
 /** Yields rarely used /24 networks for a run. `start` is any integer and determines the order within each range. */
 export function* candidates(start: number): Generator<Subnet> {
   for (const [first, count] of RANGES) {
-    const base = parseSubnet(`${first}/24`)?.base ?? 0;
+    const base = ipaddr.IPv4.parse(first);
     // A stride that is coprime to the count visits each network once.
-    for (let i = 0; i < count; i++) yield { base: base + 256 * ((Math.abs(start) + i * 7919) % count), prefix: 24 };
+    for (let i = 0; i < count; i++)
+      yield { base: addressAfter(base, 256 * ((Math.abs(start) + i * 7919) % count)), prefix: 24 };
   }
 }
 
@@ -110,17 +108,15 @@ export function* freeSubnets(start: number, taken: readonly Subnet[], routes: re
     if (avoids(subnet, taken) && avoids(subnet, narrow) && !avoids(subnet, routes)) yield subnet;
 }
 
-function formatAddress(address: number): string {
-  return [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.');
+function addressAfter(address: ipaddr.IPv4, distance: number): ipaddr.IPv4 {
+  const bytes = Buffer.from(address.octets);
+  bytes.writeUInt32BE(bytes.readUInt32BE() + distance);
+  return new ipaddr.IPv4([...bytes]);
 }
 
-function maskTo(address: number, prefix: number): number {
-  return prefix === 0 ? 0 : (address & (0xffffffff << (32 - prefix))) >>> 0;
-}
-
-function littleEndian(hex: string): number | undefined {
+function littleEndian(hex: string): ipaddr.IPv4 | undefined {
   if (!/^[0-9A-Fa-f]{8}$/.test(hex)) return undefined;
-  return Buffer.from(hex, 'hex').readUInt32LE(0);
+  return new ipaddr.IPv4([...Buffer.from(hex, 'hex').reverse()]);
 }
 
 /** Networks reserved for documentation (RFC 5737) and benchmarks (RFC 2544), which are not used on the Internet. */
