@@ -1,6 +1,7 @@
 /**
  * Finds what a module imports by reading its text. Node.js cannot list the modules that it has loaded. A bundler would
- * need a process of its own, leave out imports of types, and report nothing if one file has a syntax error.
+ * need a process of its own, leave out imports of types, and report nothing if one file has a syntax error. Babel's
+ * parser gives up on such a file too, and es-module-lexer does not see `require`.
  */
 import { statSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';

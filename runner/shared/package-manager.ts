@@ -63,7 +63,10 @@ const CLASSIC_YARN: PackageManager = {
 
 const DECLARED = /"packageManager"\s*:\s*"(\w+)@(\d+)/;
 
-/** The manager of the nearest project that names one or has a lock file. The default is npm. */
+/**
+ * The manager of the nearest project that names one or has a lock file. The default is npm. package-manager-detector
+ * would take every yarn.lock for one of Yarn 1, and prefer it to a package-lock.json.
+ */
 export function packageManagerOf(folder = '.'): PackageManager {
   for (const project of foldersUp(resolve(folder))) {
     const manager = declaredManager(project) ?? managerByLockFile(project);
