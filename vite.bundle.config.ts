@@ -111,7 +111,9 @@ const BUNDLED = [
   'd3-array',
   'd3-node',
   'd3-scale',
+  'fastest-levenshtein',
   'ipaddr.js',
+  'p-map',
 ];
 const EXTERNAL = Object.keys(manifest.dependencies).filter((name) => !BUNDLED.includes(name));
 

@@ -1,6 +1,7 @@
 /** Checks the exports of the test file for `--app`. */
+import { distance } from 'fastest-levenshtein';
 import { z } from 'zod';
-import { defined, editDistance, guess, lookUp, nearestName } from '../runner/index.js';
+import { defined, guess, lookUp, nearestName } from '../runner/index.js';
 import type { Endpoint } from '../src/control/cluster.js';
 import { isRecord } from '../src/history/is-record.js';
 import { MAX_NAMES } from '../src/history/table/builder.js';
@@ -263,7 +264,7 @@ function settingMeantBy(key: string, value: unknown): string | undefined {
   if (key === 'tests' || known.includes(key)) return undefined;
   const nearest = nearestName(key, known);
   if (nearest === undefined) return undefined;
-  const isClose = editDistance(key.toLowerCase(), nearest.toLowerCase()) <= 1;
+  const isClose = distance(key.toLowerCase(), nearest.toLowerCase()) <= 1;
   if (nearest in COMMAND_EXAMPLES) return isClose && typeof [value].flat()[0] === 'string' ? nearest : undefined;
   const later = LATER_SETTINGS.find((setting) => setting === nearest);
   if (later === undefined) return nearest;

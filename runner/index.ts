@@ -39,7 +39,7 @@ export { commandLineLayers, fileLayer, layeredOptions, loadOptions, parseFlags }
 export { alreadyExists, unwritable } from './shared/new-file.js';
 export { learnSecretsOfNodes } from './shared/node-secrets.js';
 export { foldersUp, portablePath } from './shared/paths.js';
-export { editDistance, guess, lookUp, nearestName } from './shared/suggest.js';
+export { guess, lookUp, nearestName } from './shared/suggest.js';
 export {
   andList,
   capitalized,

@@ -45,13 +45,13 @@ async function loadedBy(argv: readonly string[]) {
 
 describe('the start of a command', () => {
   it.each([
-    ['--help', ['--help'], ['commander']],
-    ['bugs', ['bugs'], ['commander']],
-    ['list', ['list'], ['commander', 'zod']],
-    ['convert', ['convert', edn, '--to', 'ndjson'], ['commander']],
-  ])('%s loads few files, and no cluster, nemesis or report', async (_, argv, expected) => {
+    ['--help', ['--help'], []],
+    ['bugs', ['bugs'], []],
+    ['list', ['list'], ['zod']],
+    ['convert', ['convert', edn, '--to', 'ndjson'], []],
+  ])('%s loads few files, and no cluster, nemesis or report', async (_, argv, more) => {
     const { files, modules, packages } = await loadedBy(argv);
-    expect(packages).toEqual(expected);
+    expect(packages).toEqual(['commander', 'fastest-levenshtein', ...more]);
     expect(modules.filter((path) => /\.\.\/(clusters|nemeses|workloads|runner\/report)\//.test(path))).toEqual([]);
     expect(files.length).toBeLessThanOrEqual(24);
   });

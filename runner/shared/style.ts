@@ -1,14 +1,14 @@
-const CODES = { bold: '1', dim: '2', red: '31', green: '32', yellow: '33', cyan: '36' } as const;
+import { styleText } from 'node:util';
 
 /** A text style. Output must mean the same without it. */
-export type Style = keyof typeof CODES;
+export type Style = 'bold' | 'dim' | 'red' | 'green' | 'yellow' | 'cyan';
 
 /** Applies a style to text. */
 export type Paint = (style: Style, text: string) => string;
 
 /** A painter that emits ANSI (ECMA-48 SGR) sequences, or leaves text as it is. */
 export function painter(color: boolean): Paint {
-  return (style, text) => (color && text !== '' ? `\u001b[${CODES[style]}m${text}\u001b[0m` : text);
+  return (style, text) => (color && text !== '' ? styleText(style, text, { validateStream: false }) : text);
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;

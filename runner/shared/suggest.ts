@@ -1,3 +1,4 @@
+import { distance } from 'fastest-levenshtein';
 import type { FaultlineError } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 
@@ -34,22 +35,7 @@ export function guess(name: string, names: readonly string[]): string {
 export function nearestName(name: string, names: readonly string[]): string | undefined {
   const nearest = names
     .filter((known) => name.length <= 2 * known.length + 2)
-    .map((known) => ({ known, distance: editDistance(name, known) }))
-    .sort((a, b) => a.distance - b.distance)[0];
-  return nearest !== undefined && nearest.distance <= Math.max(2, name.length / 3) ? nearest.known : undefined;
-}
-
-/** Levenshtein distance. */
-export function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, i) => i);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      next.push(
-        Math.min((row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1, (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1)),
-      );
-    }
-    row = next;
-  }
-  return row[b.length] ?? 0;
+    .map((known) => ({ known, edits: distance(name, known) }))
+    .sort((a, b) => a.edits - b.edits)[0];
+  return nearest !== undefined && nearest.edits <= Math.max(2, name.length / 3) ? nearest.known : undefined;
 }

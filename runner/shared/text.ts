@@ -48,6 +48,7 @@ export function clipWords(text: string, width: number): string {
 /**
  * Breaks text at spaces into lines of at most `width` characters. A longer word, such as a path, stays whole on a line
  * by itself so that it can be copied. A short command in backticks stays on one line. No line is empty.
+ * This does not use wrap-ansi, which takes 35 ms to load and changes the Unicode form of a path.
  */
 export function wrap(text: string, width: number): readonly string[] {
   const parts = runnable(text).match(/`[^`\n]{1,60}`\S*|\S+/g) ?? [];

@@ -1,5 +1,6 @@
 /** Removes what a run has written, and nothing else. */
 import { setMaxListeners } from 'node:events';
+import pMap from 'p-map';
 import type { Node, Run } from '../../src/index.js';
 import { hasDisposableData } from '../../src/internal.js';
 import { removeData } from '../deployed.js';
@@ -8,6 +9,8 @@ import { S3Error } from './connection.js';
 import type { Session } from './session.js';
 
 const PARALLEL = 16;
+/** After this many errors, the other requests of a step would probably fail too. */
+const MOST_ERRORS = 16;
 const PAGE_SIZE = 1000;
 const LIMIT_MS = { least: 20_000, perKey: 20 };
 
@@ -63,12 +66,12 @@ async function empty(bucket: Bucket, session: Session, signal: AbortSignal): Pro
   if (errors.length > 0) throw errors[0];
 }
 
-/** Waits for every worker, so that no request is under way when it rejects. */
+/** Goes on after a few errors, and throws the first when no request is under way. */
 async function inParallel<T>(items: Iterable<T>, work: (item: T) => Promise<unknown>): Promise<void> {
-  const queue = [...items];
-  const worker = async (): Promise<void> => {
-    for (let item = queue.pop(); item !== undefined; item = queue.pop()) await work(item);
+  const errors: unknown[] = [];
+  const attempt = async (item: T): Promise<void> => {
+    if (errors.length < MOST_ERRORS) await work(item).catch((error: unknown) => errors.push(error));
   };
-  const ends = await Promise.allSettled(Array.from({ length: PARALLEL }, worker));
-  for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  await pMap([...items], attempt, { concurrency: PARALLEL });
+  if (errors.length > 0) throw errors[0];
 }

@@ -1,7 +1,8 @@
 /** Finds the exports `members`, `compact` and `transfer`. A file may also use these names for things of its own. */
+import { distance } from 'fastest-levenshtein';
 import { isRecord } from '../../src/history/is-record.js';
 import { defined } from '../../runner/shared/defined.js';
-import { editDistance, guess } from '../../runner/shared/suggest.js';
+import { guess } from '../../runner/shared/suggest.js';
 import { membersOf, type Exports, type Functions, type UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
 import { takesNode } from './status-export.js';
@@ -85,7 +86,7 @@ export function controlWarnings(exports: Exports, controls: FileControls): reado
       warnings.push(`ignoring ${name}, because it does not take a node; to have it called, write ${signature}`);
   }
   for (const [name, synonyms] of Object.entries(SYNONYMS)) {
-    const resembles = (key: string): boolean => synonyms.test(key) || editDistance(key.toLowerCase(), name) <= 2;
+    const resembles = (key: string): boolean => synonyms.test(key) || distance(key.toLowerCase(), name) <= 2;
     const similar = Object.keys(exports).find((key) => resembles(key) && hasCallForNode(exports[key]));
     if (similar !== undefined && !(name in exports))
       warnings.push(`unknown export "${similar}". Did you mean ${name}?`);

@@ -1,6 +1,6 @@
+import { distance } from 'fastest-levenshtein';
 import type { CommandLine } from '../../src/plugin/define-system.js';
 import { workloads } from '../../runner/registry/built-ins.js';
-import { editDistance } from '../../runner/shared/suggest.js';
 import { mistake, show } from './mistake.js';
 import { tiersExport } from './tiers-export.js';
 
@@ -64,7 +64,7 @@ function withoutStatus(exports: Readonly<Record<string, unknown>>): StatusExport
 }
 
 function resemblesStatus(key: string): boolean {
-  return editDistance(key.toLowerCase(), 'status') <= 1 || SYNONYMS.test(key);
+  return distance(key.toLowerCase(), 'status') <= 1 || SYNONYMS.test(key);
 }
 
 export function takesNode(value: unknown): boolean {

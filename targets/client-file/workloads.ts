@@ -1,10 +1,11 @@
 /** Finds the workloads whose operations a client file exports, and refuses the mistakes that show without a run. */
+import { distance } from 'fastest-levenshtein';
 import { DELETE_KEY } from '../../src/history/deletes.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { READ_REPLICA } from '../../src/history/replicas.js';
 import type { OperationForm, Workload } from '../../src/plugin/workload.js';
 import { workloads } from '../../runner/registry/built-ins.js';
-import { editDistance, lookUp } from '../../runner/shared/suggest.js';
+import { lookUp } from '../../runner/shared/suggest.js';
 import { hasAny, identifierOf, membersOf, type Exports, type Functions, type UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
 import { SETTING_ROWS } from './settings.js';
@@ -141,7 +142,7 @@ function isPresent(exports: Exports, name: string): boolean {
 function resembles(key: string, name: string): boolean {
   const word = key.toLowerCase();
   const allowedEdits = name.length > 3 ? 1 : 0;
-  if (editDistance(word, name.toLowerCase()) <= allowedEdits) return true;
+  if (distance(word, name.toLowerCase()) <= allowedEdits) return true;
   if (sortedLetters(word) === sortedLetters(name)) return true;
   const synonyms = SYNONYMS[name] ?? Object.values(workloads).flatMap(({ forms }) => forms?.[name]?.synonyms ?? []);
   return synonyms.some((synonym) => synonym.toLowerCase() === word);
