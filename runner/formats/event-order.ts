@@ -1,6 +1,8 @@
 import { FaultlineError } from '../../src/errors.js';
 import type { OpType, ProcessId } from '../../src/history/op.js';
-import { shortened } from './import/text-error.js';
+import { mayBeClient } from '../../src/history/table/index.js';
+import { Clock } from './clock.js';
+import { shortened, type Place } from './import/text-error.js';
 import type { Period } from './period.js';
 
 /**
@@ -34,6 +36,17 @@ export interface OrderWatch {
   readonly onDoubt?: (() => void) | undefined;
   /** Learns when the history happened. */
   readonly period?: Period | undefined;
+  /** The clock that the history shares with other files. */
+  readonly clock?: Clock | undefined;
+  /** What decides the order of events. By default, their indices and times must agree with their lines. */
+  readonly order?: Order | undefined;
+}
+
+/** What the clock of a history needs to know about an event. */
+interface Timed {
+  readonly process: ProcessId | undefined;
+  readonly time?: number | undefined;
+  readonly hasZone?: boolean | undefined;
 }
 
 /** An index or time that contradicts earlier events. */
@@ -59,6 +72,7 @@ export class OutOfOrder extends FaultlineError {
  * vice versa.
  */
 export class EventOrder {
+  readonly clock: Clock;
   /** The last index, and whether every event so far had one. */
   #index = -1;
   #indexed = true;
@@ -80,6 +94,14 @@ export class EventOrder {
 
   constructor(watch: OrderWatch = {}) {
     this.#watch = watch;
+    this.clock = watch.clock ?? new Clock();
+  }
+
+  /** Throws FaultlineError `history-format` (usage) if the time of an event counts, and is from another clock. */
+  assertSameClock({ process = 0, time, hasZone }: Timed, source: string, place: Place): void {
+    const { order = 'time' } = this.#watch;
+    if (time === undefined || order !== 'time' || !mayBeClient(process)) return;
+    this.clock.note({ field: 'time', time, hasZone }, source, place);
   }
 
   /** Whether an event is certainly in order. `numbers` has its index and time, with NaN for what it omits. */
@@ -87,7 +109,7 @@ export class EventOrder {
     const time = numbers[1] as number;
     // A comparison with NaN is false, so a missing number never goes back.
     const goesBack = (numbers[0] as number) <= this.#index || time < this.#begin || time < this.#end;
-    return !goesBack;
+    return !goesBack && this.clock.fits(time);
   }
 
   /**

@@ -51,6 +51,7 @@ const SEPARATORS = /[-_ :?]/g;
 const CAPITALIZED = /^[A-Z]/;
 /** 2026-01-31T12:00:00.000000001Z. The groups are the day, the time of day, the fraction and the zone. */
 const DATE = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:?\d\d)?$/;
+const ZONE = /(Z|[+-]\d\d:?\d\d)$/;
 /** `:read` */
 const KEYWORD = /^:[^\s:]/;
 
@@ -149,6 +150,12 @@ export function nanosecondDigits(date: string): string | undefined {
   const [, day, clock, fraction = '', zone = 'Z'] = DATE.exec(date) ?? [];
   const ms = day === undefined ? NaN : Date.parse(`${day}T${clock}${zone}`);
   return ms > 0 ? `${ms / 1000}${fraction.padEnd(9, '0')}` : undefined;
+}
+
+/** Whether a time that has been accepted names its zone. Undefined unless it is written as a date. */
+export function hasZone(time: unknown): boolean | undefined {
+  if (typeof time !== 'string' || time[4] !== '-') return undefined;
+  return ZONE.test(time);
 }
 
 /** The cause and remedy if a record is not an event, but holds the whole history in one of its fields. */

@@ -8,6 +8,7 @@ import { positionText, shortened } from './import/text-error.js';
 import { locateJsonError } from './json-error.js';
 import { errorIn, errorOf, withKafkaFields } from './broker-fields.js';
 import {
+  hasZone,
   ignoredIn,
   isOpType,
   nanosecondsOf,
@@ -16,6 +17,7 @@ import {
   wrapperProblem,
   type Fields,
 } from './fields.js';
+import { assertNoRepeatedName, synonymProblemIn } from './repeated-fields.js';
 import { contradictionOf, discrepancyOf, type Discrepancy, type Invoked } from '../../src/history/completions.js';
 import { END_OF_LINE, parseJson } from '../../src/history/json.js';
 
@@ -29,6 +31,8 @@ export const HISTORY_FORMAT = 1;
 export interface OpLine {
   readonly index: number | undefined;
   readonly time: number | undefined;
+  /** Set if the time is written as a date. */
+  readonly hasZone: boolean | undefined;
   readonly process: Op['process'];
   readonly type: OpType;
   readonly f: string;
@@ -77,16 +81,20 @@ export function parseOpLine(line: string, place: LinePlace, isOwn = false): OpLi
   const raw = parseLineAsJson(line, place);
   if (place.line === 1) assertKnownFormat(raw, line, place);
   if (!isRecord(raw) || Array.isArray(raw)) throw lineError('history-line', place, 1, 'expected a JSON object');
-  const fields = isOwn ? raw : withUsualNames(withoutColons(raw));
+  if (!isOwn) assertNoRepeatedName(line, raw, place.file, { line: place.line, column: 1 });
+  const written = isOwn ? raw : withoutColons(raw);
+  const fields = isOwn ? raw : withUsualNames(written);
   const result = lineOrWrongField(fields, isOwn);
   if (typeof result === 'string') throw fieldError(fields, result, line, place);
+  const problem = synonymProblemIn(written, result);
+  if (problem !== undefined) throw lineError('history-line', place, 1, ...problem);
   return result;
 }
 
 /** What `parseOpLine` makes of the fields of a line, or undefined if it refuses them. */
 export function opLineOf(fields: Fields, isOwn = false): OpLine | undefined {
   const line = lineOrWrongField(isOwn ? fields : withUsualNames(fields), isOwn);
-  return typeof line === 'string' ? undefined : line;
+  return typeof line === 'string' || synonymProblemIn(fields, line) !== undefined ? undefined : line;
 }
 
 /** The event of a line, with only the fields that it has. */
@@ -139,12 +147,9 @@ function assertKnownFormat(raw: unknown, line: string, place: LinePlace): void {
 }
 
 /** Throws OutOfOrder `history-order` if the line's index or time contradicts its position. */
-export function assertInOrder(
-  { process, type, index, time }: OpLine,
-  order: EventOrder,
-  place: LinePlace,
-  text: string,
-): void {
+export function assertInOrder(line: OpLine, order: EventOrder, place: LinePlace, text: string): void {
+  const { process, type, index, time } = line;
+  order.assertSameClock(line, place.file, place);
   const disorder = order.add(process, type, index, time);
   if (disorder === undefined) return;
   const position = positionText(place.file, { line: place.line, column: columnOf(disorder.field, text) });
@@ -187,9 +192,9 @@ const FORMAT_HINT =
 /** Validates without a schema library: reading a large history spends most of its time here. */
 function lineOrWrongField(fields: Fields, isOwn: boolean): OpLine | FieldName {
   const { process, type, f } = fields;
-  // Many programs write null for what an event does not have.
-  const index = fields.index ?? undefined;
-  const time = timeIn(fields);
+  // Many programs write null for what an event does not have, and Jepsen writes -1.
+  const index = fields.index === -1 && !isOwn ? undefined : (fields.index ?? undefined);
+  const time = fields.time === -1 && !isOwn ? undefined : timeIn(fields);
   const key = fields.key ?? undefined;
   const node = fields.node ?? undefined;
   if (index !== undefined && !isNatural(index)) return 'index';
@@ -203,7 +208,8 @@ function lineOrWrongField(fields: Fields, isOwn: boolean): OpLine | FieldName {
   const value = withKafkaFields(fields);
   const error = errorOf(isOwn ? fields.error : errorIn(fields));
   const ignored = isOwn ? undefined : ignoredIn(fields);
-  return withMarks({ index, time, process, type, f, value, key, node, error, ignored }, fields);
+  const line = { index, time, hasZone: hasZone(fields.time), process, type, f, value, key, node, error, ignored };
+  return withMarks(line, fields);
 }
 
 /** The time of an event, with a date turned into nanoseconds. Any other text stays, and is then refused. */

@@ -94,12 +94,23 @@ export class Assembler {
 
   /** Reads the fields of a map. Whole operations may come in any order, so their events follow at the `end`. */
   read(fields: Fields, place: Place): Op | undefined {
-    const { source, isOperation, period } = this.#options;
     const isFirst = this.#progress.events === 0 && this.operations === undefined;
-    if (isFirst && isOperationRecord(fields)) this.operations = new Operations(source, isOperation, period);
-    if (this.operations === undefined) return this.add(eventOf(fields, source, place));
+    if (isFirst && isOperationRecord(fields)) this.beginOperations();
+    if (this.operations === undefined) return this.readEvent(fields, place);
     this.operations.add(fields, place);
     return undefined;
+  }
+
+  /** Makes this a history of whole operations. */
+  beginOperations(): Operations {
+    return (this.operations = new Operations({ ...this.#options, clock: this.#progress.order.clock }));
+  }
+
+  readEvent(fields: Fields, place: Place): Op {
+    const { source } = this.#options;
+    const event = eventOf(fields, source, place);
+    this.#progress.order.assertSameClock(event, source, place);
+    return this.add(event);
   }
 
   *end(): Generator<Op> {

@@ -7,6 +7,7 @@ import { jsonOf, parseJson } from '../../../src/history/json.js';
 import { identity } from '../../../src/history/table/values.js';
 import { locateJsonError } from '../json-error.js';
 import { step } from '../read-timer.js';
+import { assertNoRepeatedName } from '../repeated-fields.js';
 import type { ImportOptions } from './assemble.js';
 import { SessionList } from './session-list.js';
 import { formatError, Places } from './text-error.js';
@@ -33,7 +34,11 @@ export async function readDbcop(
   { source, timer }: ImportOptions,
 ): Promise<SessionList> {
   const text = await wholeText(chunks, source);
-  return step(timer, text.length, 'bytes', () => listOf(transactionsIn(parsed(text, source), source)));
+  return step(timer, text.length, 'bytes', () => {
+    const file = parsed(text, source);
+    assertNoRepeatedName(text, file, source, { line: 1, column: 1 });
+    return listOf(transactionsIn(file, source));
+  });
 }
 
 async function wholeText(chunks: AsyncIterable<Uint8Array>, source: string): Promise<string> {

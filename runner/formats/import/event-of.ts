@@ -4,8 +4,9 @@ import { exactNumber, isNumber } from '../../../src/history/exact-number.js';
 import { jsonOf } from '../../../src/history/json.js';
 import type { Key, OpType, ProcessId } from '../../../src/history/op.js';
 import { errorIn, errorOf, withKafkaFields } from '../broker-fields.js';
-import { ignoredIn, isOpType, nanosecondsOf, withUsualNames, wrapperProblem, type Fields } from '../fields.js';
+import { hasZone, ignoredIn, isOpType, nanosecondsOf, withUsualNames, wrapperProblem, type Fields } from '../fields.js';
 import { isMarkedFinal, isProcess } from '../parse-op.js';
+import { synonymProblemIn } from '../repeated-fields.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { formatError, type Place } from './text-error.js';
 
@@ -44,7 +45,7 @@ export function eventOf(written: Fields, source: string, place: Place): ForeignE
   const time = numberIn(fields, 'time', source, place);
   const error = errorOf(errorIn(fields));
   const ignored = ignoredIn(fields);
-  return {
+  const event: ForeignEvent = {
     type: opType(type, source, place),
     f: name,
     value: withKafkaFields(fields),
@@ -53,11 +54,15 @@ export function eventOf(written: Fields, source: string, place: Place): ForeignE
     key: key === null ? undefined : keyOf(key),
     index,
     time,
+    hasZone: hasZone(fields.time),
     node: node === null ? undefined : nodeName(node),
     final: isMarkedFinal(fields) || undefined,
     error,
     ignored,
   };
+  const problem = synonymProblemIn(written, event);
+  if (problem !== undefined) throw formatError(source, place, ...problem);
+  return event;
 }
 
 /** Says why a map has no type that is a name. It may not be an event at all. */

@@ -12,6 +12,8 @@ export interface ForeignEvent {
   /** The event's own increasing index, and its time in nanoseconds. */
   readonly index?: number | undefined;
   readonly time?: number | undefined;
+  /** Set if the time is written as a date. */
+  readonly hasZone?: boolean | undefined;
   readonly node?: string | undefined;
   readonly final?: true | undefined;
   readonly error?: OpError | undefined;

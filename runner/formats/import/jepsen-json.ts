@@ -2,6 +2,7 @@ import { locateJsonError } from '../json-error.js';
 import { parseJson } from '../../../src/history/json.js';
 import type { Op } from '../../../src/history/op.js';
 import { withoutColons, type Fields } from '../fields.js';
+import { assertNoRepeatedName } from '../repeated-fields.js';
 import { Assembler, type ImportOptions } from './assemble.js';
 import { endOfBrackets, isBlank, type PieceEvents } from './pieces.js';
 import { formatError, Places, type Place } from './text-error.js';
@@ -66,8 +67,9 @@ export class JsonEvents implements PieceEvents {
 
   #event(text: string): Op | undefined {
     const fields = jsonFields(text);
-    if (fields !== undefined) return this.#assembler.read(fields, this.begins);
-    throw this.#syntaxError(text);
+    if (fields === undefined) throw this.#syntaxError(text);
+    assertNoRepeatedName(text, fields, this.#source, this.begins);
+    return this.#assembler.read(withoutColons(fields), this.begins);
   }
 
   #syntaxError(text: string): Error {
@@ -85,7 +87,7 @@ export class JsonEvents implements PieceEvents {
 /** Parses an object, or returns undefined. */
 function jsonFields(text: string): Fields | undefined {
   try {
-    return withoutColons(parseJson(text) as Fields);
+    return parseJson(text) as Fields;
   } catch {
     return undefined;
   }

@@ -1,5 +1,5 @@
 import type { Op } from '../../../src/history/op.js';
-import type { Order, OrderWatch, Stamp } from '../event-order.js';
+import type { OrderWatch, Stamp } from '../event-order.js';
 import { LineCount, peeked, plainText } from '../plain-text.js';
 import { blockingChunksOf, chunksOf, sizeOf, type ReadResult } from '../read-history.js';
 import type { ReadTimer } from '../read-timer.js';
@@ -15,8 +15,6 @@ export interface OpenOptions extends OrderWatch {
   readonly format?: HistoryFormat;
   /** Values are pairs [key, value]. */
   readonly keyed?: boolean;
-  /** What decides the order of events. By default, their indices and times must agree with their lines. */
-  readonly order?: Order;
   /** Identifies clients among named processes. */
   readonly isOperation?: IsOperation;
   /** Makes reading throw OutOfTime at its deadline. */

@@ -6,18 +6,12 @@ import { jsonOf } from '../../../src/history/json.js';
 import { shorten } from '../../../src/history/call-text.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
 import { hasSendsOrPolls, READS, REFUSED_IF_FALSE } from '../broker-fields.js';
-import {
-  ARGUMENT_NAMES,
-  FOUND,
-  NAMES,
-  nanosecondsOf,
-  renamed,
-  RESULT_NAMES,
-  TIME_NAMES,
-  type Fields,
-} from '../fields.js';
+import type { Clock } from '../clock.js';
+import { ARGUMENT_NAMES, FOUND, hasZone, NAMES, renamed, RESULT_NAMES, TIME_NAMES, type Fields } from '../fields.js';
 import { isError, OUTCOME_NAMES, outcomeOf, splitFlags, typeCalled, type Claim } from '../outcome.js';
 import type { Period } from '../period.js';
+import { synonymProblemIn } from '../repeated-fields.js';
+import type { ImportOptions } from './assemble.js';
 import { Calls, Origin, type Moment } from './calls.js';
 import { eventOf, numberInText } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
@@ -67,10 +61,11 @@ const UNCLEAR_HINT =
 interface Call {
   readonly invoke: ForeignEvent;
   readonly start: number;
-  readonly startsAtDate: boolean;
   /** Undefined if the call never returned. */
   readonly completion: ForeignEvent | undefined;
   readonly end: number | undefined;
+  /** For the start and the end, whether they have a zone. Undefined for a number. */
+  readonly zones: readonly [boolean | undefined, boolean | undefined];
 }
 
 /** Collects operations, which may come in any order, and turns them into events. Throws FaultlineError (usage). */
@@ -85,6 +80,7 @@ export class Operations {
   hasAnswers = false;
   /** Whether any record has the input of Porcupine. */
   isNested = false;
+  readonly clock: Clock;
   readonly #source: string;
   readonly #isOperation: IsOperation;
   readonly #period: Period | undefined;
@@ -94,7 +90,8 @@ export class Operations {
   /** Counts Porcupine's events, which have an order but no times. */
   #logicalTime = 0;
 
-  constructor(source: string, isOperation: IsOperation = () => false, period?: Period) {
+  constructor({ source, isOperation = () => false, period, clock }: ImportOptions & { readonly clock: Clock }) {
+    this.clock = clock;
     this.#period = period;
     this.#source = source;
     this.#isOperation = isOperation;
@@ -102,7 +99,7 @@ export class Operations {
 
   /** Whether the first record starts at a date. */
   get hasDates(): boolean {
-    return this.#parsed[0]?.startsAtDate === true;
+    return this.#parsed[0]?.zones[0] !== undefined;
   }
 
   add(record: Fields, place: Place): void {
@@ -176,7 +173,9 @@ export class Operations {
   }
 
   #callOf(record: Fields, place: Place): Call {
-    const fields = this.#withUsualSpelling(renamed(record, FIELDS), place);
+    const named = renamed(record, FIELDS);
+    this.#assertOneMeaning(record, named, place);
+    const fields = this.#withUsualSpelling(named, place);
     this.#assertFlags(fields, place);
     const start = this.#time(fields.start, 'start', place);
     const end = hasReturned(fields) ? this.#time(fields.end, 'end', place) : undefined;
@@ -189,7 +188,15 @@ export class Operations {
     const completion = end === undefined ? undefined : this.#completionOf(fields, claim, callFields, invoke);
     const hasAnswer = fields.result !== undefined || fields.value !== undefined;
     if (hasAnswer && READS.includes(invoke.f)) this.hasAnswers = true;
-    return { invoke, start, startsAtDate: isDate(fields.start), completion, end };
+    return { invoke, start, completion, end, zones: [hasZone(fields.start), hasZone(fields.end)] };
+  }
+
+  #assertOneMeaning(record: Fields, named: Fields, place: Place): void {
+    const ignored = Object.keys(named).filter((name) => !Object.hasOwn(FIELDS, name));
+    const hasSucceeded = (typeCalled(named.type) ?? 'ok') === 'ok';
+    const problem = synonymProblemIn(record, { type: hasSucceeded ? 'operation' : 'unsuccessful operation', ignored });
+    if (problem !== undefined) throw formatError(this.#source, place, ...problem);
+    this.clock.noteNames(record, this.#source, place);
   }
 
   /** Gives an operation the name and type that the models know, where it has another spelling. */
@@ -258,15 +265,11 @@ export class Operations {
       throw this.#error(place, 'the operation ends before it starts');
   }
 
-  /** Dates are read as nanoseconds since 1970, so a time in another unit would move its operation decades back. */
-  #assertSameClock(call: Call, place: Place): void {
-    const [first = call] = this.#parsed;
-    if (call.startsAtDate === first.startsAtDate) return;
-    const [date, number] = call.startsAtDate ? [call.start, first.start] : [first.start, call.start];
+  #assertSameClock({ start, end, zones }: Call, place: Place): void {
     // A start of 0 comes before all others on any clock.
-    if (number === 0 || isLarge(number) === isLarge(date)) return;
-    const message = `start: some operations have a date, and others a number such as ${number}`;
-    throw formatError(this.#source, place, message, 'Write all times as dates, or all as numbers in the same unit.');
+    if (start === 0) return;
+    this.clock.note({ field: 'start', time: start, hasZone: zones[0] }, this.#source, place);
+    if (end !== undefined) this.clock.note({ field: 'end', time: end, hasZone: zones[1] }, this.#source, place);
   }
 
   /** An operation without an end can have no result, and no outcome but `info`. */
@@ -358,9 +361,6 @@ function answerOf({ result, value }: Fields, f: string): unknown {
 
 const fieldCount = ({ ignored = [] }: ForeignEvent): number => ignored.length;
 const isHalf = (fields: Fields): boolean => typeof fields.kind === 'boolean' && 'id' in fields;
-const isDate = (time: unknown): boolean => typeof time === 'string' && nanosecondsOf(time) !== undefined;
-/** Nanoseconds since 1970 have exceeded this since April of that year. Microseconds will not until 2255. */
-const isLarge = (time: number): boolean => time > Number.MAX_SAFE_INTEGER;
 const isMissing = (value: unknown): boolean => value === undefined || value === null;
 const isMap = (value: unknown): value is Fields => isRecord(value) && !isNumber(value);
 /** Whether a value is one of Go's zero values, or holds only such values. */

@@ -1,6 +1,6 @@
 import type { ReadOp } from '../../../src/history/table/index.js';
 import { READS } from '../broker-fields.js';
-import { nanosecondDigits, type Fields } from '../fields.js';
+import { hasZone, nanosecondDigits, type Fields } from '../fields.js';
 import type { Assembler } from '../import/assemble.js';
 import type { Moment } from '../import/calls.js';
 import { keyOf, nodeName, numberInText } from '../import/event-of.js';
@@ -72,9 +72,11 @@ export class MappedCalls {
 
   /** Returns NaN for a time that may mean "never", or may be from another clock than the first. */
   #sinceOrigin(written: unknown): number {
-    const { origin, hasDates } = this.#operations;
+    const { origin, hasDates, clock } = this.#operations;
     if (origin === undefined) return NaN;
+    if (hasDates && (written instanceof Date || hasZone(written)) !== clock.hasZones) return NaN;
     const time = hasDates ? nanosecondsIn(written) : numberIn(written);
+    if (!hasDates && !clock.fits(Number(time))) return NaN;
     if (typeof time === 'bigint') return time > 0n && time < NEVER_AS_BIGINT ? origin.sinceWhole(time) : NaN;
     return time > 0 && time < NEVER ? origin.sinceExact(time) : NaN;
   }

@@ -10,9 +10,8 @@ import { OutOfOrder } from '../event-order.js';
 import { isOperationRecord, withoutColons, type Fields } from '../fields.js';
 import { Assembler, type ImportOptions } from '../import/assemble.js';
 import type { Moment } from '../import/calls.js';
-import { eventOf } from '../import/event-of.js';
 import type { ForeignEvent } from '../import/foreign-event.js';
-import { Operations } from '../import/operations.js';
+import type { Operations } from '../import/operations.js';
 import { positionText, shortened } from '../import/text-error.js';
 import { isProcess } from '../parse-op.js';
 import { step } from '../read-timer.js';
@@ -144,7 +143,7 @@ export class Mapper {
     if (this.#whole?.calls.add(output, number) === true) return;
     const fields = withoutColons(fieldsIn(output));
     const place = this.origins.placeOf(number);
-    if (this.#whole === undefined) this.#addEvent(eventOf(this.#withName(fields), this.#options.source, place));
+    if (this.#whole === undefined) this.#addOp(this.#assembler.readEvent(this.#withName(fields), place), place);
     else this.#whole.operations.add(fields, place);
   }
 
@@ -152,8 +151,7 @@ export class Mapper {
     this.#hasKeyField = 'key' in first;
     const lacksStart = 'start' in first && first.type !== 'invoke';
     if (!lacksStart && !isOperationRecord(first)) return;
-    const { source, isOperation, period } = this.#options;
-    const operations = new Operations(source, isOperation, period);
+    const operations = this.#assembler.beginOperations();
     this.#whole = { operations, calls: new MappedCalls(operations, this.origins) };
   }
 
@@ -166,8 +164,11 @@ export class Mapper {
   }
 
   #addEvent(event: ForeignEvent): void {
-    const op: MappedOp = this.#assembler.add(event);
-    op.output = (event.place as OutputPlace).output;
+    this.#addOp(this.#assembler.add(event), event.place as OutputPlace);
+  }
+
+  #addOp(op: MappedOp, { output }: OutputPlace): void {
+    op.output = output;
     this.#batch.push(op);
   }
 

@@ -3,6 +3,7 @@ import { JsonReader } from '../../../src/history/json.js';
 import { isDigit, MINUS } from '../ascii.js';
 import { formatError, Places, type Place } from '../import/text-error.js';
 import { locateJsonError } from '../json-error.js';
+import { assertNoRepeatedName } from '../repeated-fields.js';
 
 /** An integer beyond 2^53 has at least this many digits. */
 const LONG = 16;
@@ -10,12 +11,19 @@ const HINT = 'Repair or remove this record. With --format lines, the map gets ea
 
 /** Parses JSON, with a bigint for each integer beyond 2^53. Throws FaultlineError `history-format` (usage). */
 export function parseRecord(text: string, source: string, line: number, column = 1): unknown {
+  const begins = { line, column };
+  const data = parsed(text, source, begins);
+  assertNoRepeatedName(text, data, source, begins);
+  return data;
+}
+
+function parsed(text: string, source: string, begins: Required<Place>): unknown {
   try {
     const data: unknown = JSON.parse(text);
     if (!hasUnsafeNumber(data)) return data;
     return restoreDigits(data, text) ? data : withExactIntegers(new JsonReader(text).all());
   } catch {
-    throw syntaxError(text, source, { line, column });
+    throw syntaxError(text, source, begins);
   }
 }
 

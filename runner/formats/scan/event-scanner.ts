@@ -54,7 +54,8 @@ export class EventScanner extends RecordScanner<Layout> {
     const tokens = new Tokens(syntax, codes, scan.parseValue);
     const errors = new Errors(tokens, builder.values);
     const fields = new Float64Array(2 * SECOND_PART);
-    super({ syntax, tokens, codes, errors, fields }, { namesOfF: NAMES.f, isKeyed, hasSteps, isNested: false });
+    const reader = { syntax, tokens, codes, errors, fields, clock: scan.order.clock };
+    super(reader, { namesOfF: NAMES.f, isKeyed, hasSteps, isNested: false });
     this.order = scan.order;
     this.#builder = builder;
     this.#codes = codes;

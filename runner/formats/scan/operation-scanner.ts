@@ -137,6 +137,7 @@ export class OperationScanner extends RecordScanner<CallLayout> {
 
   #sinceOrigin(field: number): number {
     const { fields } = this;
+    if (!this.reader.clock.fits(fields[field] as number)) return NaN;
     return this.#operations.origin?.since(fields[field] as number, fields[field + SECOND_PART] as number) ?? NaN;
   }
 

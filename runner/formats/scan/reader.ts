@@ -1,4 +1,5 @@
 import type { Codes } from '../../../src/history/transactions/codes.js';
+import type { Clock } from '../clock.js';
 import type { Errors } from './errors.js';
 import type { Syntax, Tokens } from './tokens.js';
 
@@ -8,6 +9,7 @@ export interface Reader {
   readonly tokens: Tokens;
   readonly codes: Codes;
   readonly errors: Errors;
+  readonly clock: Clock;
   /** The variable values of the last record, by FIELD. Times are numbers, and values are their codes. */
   readonly fields: Float64Array;
 }

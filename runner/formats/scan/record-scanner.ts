@@ -42,7 +42,7 @@ export abstract class RecordScanner<Meaning> {
     this.reader = reader;
     this.tokens = reader.tokens;
     this.fields = reader.fields;
-    this.#times = new Times(reader.tokens);
+    this.#times = new Times(reader.tokens, reader.clock);
     this.#shapes = new Shapes(reader.tokens, reader.syntax, sampling, this.interpret.bind(this));
   }
 

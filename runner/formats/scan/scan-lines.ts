@@ -1,4 +1,4 @@
-import { parseJson } from '../../../src/history/json.js';
+import { parseJson, repeatedFieldIn } from '../../../src/history/json.js';
 import { isClientOp } from '../../../src/history/op.js';
 import type { TableBuilder } from '../../../src/history/table/index.js';
 import { NEWLINE } from '../ascii.js';
@@ -110,7 +110,8 @@ export class LineReader implements TableReader {
 /** A `ParseValue` for JSON. */
 export function jsonValue(text: string): unknown {
   try {
-    return parseJson(text);
+    const data = parseJson(text);
+    return repeatedFieldIn(text, data) === undefined ? data : undefined;
   } catch {
     return undefined;
   }

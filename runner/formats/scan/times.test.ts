@@ -5,7 +5,7 @@ import { Times } from './times.js';
 import { PADDING, Tokens } from './tokens.js';
 
 const tokens = new Tokens('json', new Codes(), () => undefined);
-const times = new Times(tokens);
+const times = new Times(tokens, { hasZones: true });
 
 function read(text: string): number {
   tokens.look(Buffer.concat([Buffer.from(`${text},`), Buffer.alloc(PADDING)]));

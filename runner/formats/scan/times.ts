@@ -1,4 +1,5 @@
 import { COLON, DOT, HASH, isDigit, MINUS, QUOTE, ZERO } from '../ascii.js';
+import type { Clock } from '../clock.js';
 import { nanosecondsOf } from '../fields.js';
 import { TextCache, type Bytes } from './text-cache.js';
 import type { Tokens } from './tokens.js';
@@ -31,13 +32,15 @@ export class Times {
   /** The exact last time minus its double. It is meaningful only for an integer above 2^53. */
   roundingError = 0;
   readonly #tokens: Tokens;
+  readonly #clock: Pick<Clock, 'hasZones'>;
   /** The digits that were read last, as a number. */
   #number = 0;
   /** The seconds at which a day begins, by its date and its zone. */
   readonly #days = new TextCache(startOfDay);
   readonly #day = viewed(Buffer.alloc(HOUR + LONGEST_ZONE + 4));
 
-  constructor(tokens: Tokens) {
+  constructor(tokens: Tokens, clock: Pick<Clock, 'hasZones'>) {
+    this.#clock = clock;
     this.#tokens = tokens;
   }
 
@@ -130,8 +133,9 @@ export class Times {
       day[length++] = bytes[at++] as number;
     tokens.at = at;
     const first = bytes[zone];
-    const isZone = at === zone || first === LETTER_Z || first === PLUS || first === MINUS;
-    return isZone ? this.#days.of(this.#day, 0, length) : NaN;
+    const hasZone = first === LETTER_Z || first === PLUS || first === MINUS;
+    const isUsual = (hasZone || at === zone) && hasZone === this.#clock.hasZones;
+    return isUsual ? this.#days.of(this.#day, 0, length) : NaN;
   }
 
   #sum(seconds: number, nanoseconds: number): number {
