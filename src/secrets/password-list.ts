@@ -26,6 +26,8 @@ const AUTHORIZATION = new RegExp(
     String.raw`(?:["'](?:\w+ )?([^\s"'$]{8,})["']|(?:["']\w* ?(?:\$\{|["'] ?\+ ?))?(\w+))`,
   'gi',
 );
+/** A small number in a field such as `lastToken` or `nextKey` counts something. */
+const COUNTER = /(?:token|key|session|sid)s?["']? ?[:=] ?\d{1,5}\b/gi;
 /** A key that a script writes to its file. */
 const ECHOED = /\b(?:echo|printf)(?: -n| ["']?%s["']?)? ["']?([^\s"']+)["']? ?> ?\S*(?:key|cookie|pass|secret)/gi;
 
@@ -107,7 +109,8 @@ export class PasswordList {
       this.addText(text, (found) => isQuoted(found, code) || code.includes(`:${found}@`));
     for (const [, literal, variable] of code.matchAll(AUTHORIZATION))
       this.#candidates.add(literal ?? `\${${variable}}`);
-    for (const found of secretsIn(code)) if (/^\w+$/.test(found)) this.#candidates.add(`\${${found}}`);
+    for (const found of secretsIn(code.replace(COUNTER, '')))
+      if (/^\w+$/.test(found)) this.#candidates.add(`\${${found}}`);
   }
 
   /** The passwords in a program's source, for hiding them in what it prints. */
