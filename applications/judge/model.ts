@@ -3,6 +3,7 @@ import { inspect } from 'node:util';
 import { checkOperations } from '../../runner/index.js';
 import { ExactNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
+import { isBigintError, USE_BIGINT } from '../../src/history/large-integer.js';
 import type { Operation } from '../../src/history/op.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
 import type { SequentialModel } from '../../src/plugin/model.js';
@@ -149,7 +150,9 @@ function played({ name, model: Model }: Test, calls: readonly Operation[]): { an
   } catch (error) {
     throw mistake(
       `${name}: the model threw: ${messageWithPlace(error)}`,
-      'Its methods must work in any order. If the application refuses a call, return that answer.',
+      isBigintError(error)
+        ? USE_BIGINT
+        : 'Its methods must work in any order. If the application refuses a call, return that answer.',
     );
   }
   if (!(answer instanceof Promise)) return { answer, key: inspect(instance, WHOLE) };

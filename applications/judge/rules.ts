@@ -1,5 +1,6 @@
 /** Applies `always`, `eventually` and `sometimes` to a read. */
 import { showValue } from '../../runner/index.js';
+import { isBigintError, USE_BIGINT } from '../../src/history/large-integer.js';
 import type { Operation } from '../../src/history/op.js';
 import type { AppCall, AppRule } from '../../src/plugin/app-tests.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
@@ -40,8 +41,10 @@ export function breachOf(test: Test, name: RuleName, read: Operation, round: rea
     if (isFailedAssertion(error)) return { complaint: complaintOf(error, { value, actions }) };
     throw mistake(
       withCalls(`${test.name}: ${name} threw for ${showValue(value)}: ${messageWithPlace(error)}`, calls),
-      'A rule returns true or false, or uses assert or expect. It also gets the body of a 4xx. If that body is no ' +
-        'answer, use refusedBy in read.',
+      isBigintError(error)
+        ? USE_BIGINT
+        : 'A rule returns true or false, or uses assert or expect. It also gets the body of a 4xx. If that body is ' +
+            'no answer, use refusedBy in read.',
     );
   }
   if (verdict === undefined) return breachByUndefined(rule, `${test.name}: ${name}`);

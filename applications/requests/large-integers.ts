@@ -1,33 +1,16 @@
 /** Keeps the digits of integers above 2^53, such as Snowflake ids, from a response to the rules and into requests. */
-import { ExactNumber } from '../../src/history/exact-number.js';
+import { ExactNumber, wholeNumber } from '../../src/history/exact-number.js';
 import { parseJson } from '../../src/history/json.js';
+import { LargeIntegers } from '../../src/history/large-integer.js';
 
 const LONG_NUMBER = /\d[\d.]{15}/;
-const INTEGER = /^-?\d+$/;
-/** A double holds an amount such as 5000000000000000000 well enough, and a rule may add it to others. */
-const ROUND_AMOUNT = /^-?\d{1,15}0*$/;
-/** The digits of a 256-bit integer. */
-const WIDTH = 78;
 
-/** There is one object for each value, so that `===`, `includes` and `Set` work as they do for numbers. */
-class LargeInteger extends ExactNumber {
-  /** `+` must not round an id in a path. Padded digits make `<` exact, and still convert to a number. */
-  [Symbol.toPrimitive](hint: string): string | number {
-    if (hint !== 'number') return this.text;
-    return this.text.startsWith('-') ? Number(this.text) : this.text.padStart(WIDTH, '0');
-  }
-}
-
-const known = new Map<string, LargeInteger>();
+const integers = new LargeIntegers();
 
 /** Returns a number as the test file gets it. Fractions are rounded to doubles, as JSON.parse does. */
 export function asTestsSeeIt(number: number | ExactNumber): unknown {
   if (Number.isSafeInteger(number)) return number;
-  const text = String(number);
-  if (!INTEGER.test(text) || ROUND_AMOUNT.test(text)) return Number(text);
-  const integer = known.get(text) ?? new LargeInteger(text);
-  known.set(text, integer);
-  return integer;
+  return wholeNumber(number as number) === undefined ? Number(number) : integers.of(number);
 }
 
 /** Like JSON.parse, but keeps large integers exact. */

@@ -59,7 +59,7 @@ export function withExactIntegers(value: unknown): unknown {
 }
 
 /** Applies `change` to every leaf. Returns the original value if nothing changes or if it is not JSON data. */
-function mapLeaves(value: unknown, change: (leaf: unknown) => unknown): unknown {
+export function mapLeaves(value: unknown, change: (leaf: unknown) => unknown): unknown {
   if (isLeaf(value)) return change(value);
   return notData(value) === undefined ? mapped(value, change) : value;
 }
