@@ -1,5 +1,6 @@
 /** Generates histories of the models that a user might write, with one record for each operation. */
 import { Random, type ModelByAnswers } from '../src/index.js';
+import { statesIn } from '../src/plugin/next-states.js';
 
 interface Call {
   readonly f: string;
@@ -106,7 +107,7 @@ export function* recordsOf(subject: Subject, model: ModelByAnswers<unknown>, loa
   for (let serial = 1; serial <= operations; serial++) {
     const client = clients.reduce((a, b) => (b.arrival < a.arrival ? b : a));
     const call = subject.ask(serial, client.seen, random);
-    const answer = model.apply(state, { f: call.f, argument: call.value });
+    const [answer] = statesIn(model.apply(state, { f: call.f, argument: call.value }));
     const isRead = call.value === undefined;
     const timesOut = !isRead && random.float() < timeouts;
     if (!timesOut || random.float() >= lost) state = answer?.state;

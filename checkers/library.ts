@@ -57,15 +57,20 @@ import { audited, auditedAsync } from './own-model/audit.js';
 import { budgetOf, inTime } from './shared/budget.js';
 
 export {
+  anyOf,
   defineModel,
   FaultlineError,
+  wrong,
+  type AnyOf,
   type Anomaly,
   type Key,
   type ModelByAnswers,
   type ModelBySteps,
+  type NextState,
   type Operation,
   type OpType,
   type Verdict,
+  type Wrong,
 } from '../src/index.js';
 export { PROMISES, type Level } from './consistency/index.js';
 // Programs may rely on this list being complete, so the minor levels can only be asked for by name.

@@ -55,6 +55,7 @@ export * from './plugin/checker.js';
 export * from './explore/index.js';
 export * from './plugin/model.js';
 export type * from './plugin/history-map.js';
+export { anyOf, wrong, type AnyOf, type NextState, type Wrong } from './plugin/next-states.js';
 export { assertModel, defineModel, type ModelByAnswers, type ModelBySteps } from './plugin/define-model.js';
 export { notData, withoutBigints } from './history/data.js';
 export { defineChecker, defineWorkload } from './plugin/define.js';

@@ -138,3 +138,8 @@ export { errorOf, FILE_ERROR_KIND } from './history/file-errors.js';
 export type { ClientNetwork, ClientPlace, OutageKind, RunningClient } from './control/client-place.js';
 export { CLIENT_LINKS } from './control/capability.js';
 export type { ChildDeath, ChildWatchRequest } from './control/cluster.js';
+export { mapLeaves } from './history/data.js';
+export { ExactNumber } from './history/exact-number.js';
+export { isBigintError, isLargeDouble, LargeIntegers, USE_BIGINT } from './history/large-integer.js';
+export { hasExactKey, type Answer } from './plugin/define-model.js';
+export { isMarked, reasonsIn, statesIn } from './plugin/next-states.js';

@@ -8,6 +8,7 @@ import {
   type OpTable,
 } from '../../src/index.js';
 import { plural, showCount } from '../../src/internal.js';
+import { withSoundHints, type Task } from '../own-model/hints.js';
 import {
   atMost,
   beforePrinting,
@@ -50,7 +51,11 @@ export function checkTable(
   options: CheckOptions,
   clock?: Clock,
 ): CheckResult {
-  return new Parts(table, modelOf(model), options, clock).result();
+  return withSoundHints({ table, model: modelOf(model), options, clock }, checkAsGiven);
+}
+
+function checkAsGiven({ table, model, options, clock }: Task): CheckResult {
+  return new Parts(table, model, options, clock).result();
 }
 
 /** Like checkTable, but distributes the keys over worker threads once their search has proved slow. */
@@ -61,9 +66,10 @@ export async function checkInParallel(
   clock?: Clock,
 ): Promise<CheckResult> {
   const limited = withDeadline(options);
-  const parts = new Parts(table, model, limited, clock);
   // A worker can only look up built-in models by name.
-  if (models[model.name] === model && parts.provesSlow()) await parts.searchInThreads();
+  if (models[model.name] !== model) return checkTable(table, model, limited, clock);
+  const parts = new Parts(table, model, limited, clock);
+  if (parts.provesSlow()) await parts.searchInThreads();
   return parts.result();
 }
 
@@ -170,7 +176,7 @@ class Parts {
     }
     const { table } = this.#objects;
     const withTypes = (): readonly Judged[] => {
-      const slips = typeSlips(table, this.#options.initial);
+      const slips = typeSlips(table, this.#options.initial, this.#model.isOwn);
       return this.#notValid.map((judged) => withSlips(judged, slips));
     };
     const budget = budgetOf(beforePrinting(this.#options, this.#notValid.length));

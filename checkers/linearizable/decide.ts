@@ -31,6 +31,8 @@ export interface Stuck {
   readonly steps: number;
   /** States possible before it, as text, at most `STATES_SHOWN` of them. */
   readonly states: readonly string[];
+  /** Why the model refuses the operation in those states, if it says so. */
+  readonly reasons?: readonly string[];
   /** The tail of one order of the longest linearizable prefix, with the state after each operation. */
   readonly order: readonly { readonly op: number; readonly state: string }[];
   /** A piece of the history that is impossible whatever came before it, if one was found. */
@@ -167,6 +169,7 @@ function stuckAt(classified: Classified, context: Context, piece: Piece, budget:
   const states = isKnown
     ? failed.search.deepestStates()
     : statesBefore(classified, context, { begin: piece.begin, end }, budget);
+  const kind = classified.kind[op] as number;
   return {
     op,
     end,
@@ -174,6 +177,7 @@ function stuckAt(classified: Classified, context: Context, piece: Piece, budget:
     steps: before.steps,
     order: order.slice(-ORDER_SHOWN).map(({ op, state }) => ({ op, state: context.states.show(state) })),
     states: states.slice(0, STATES_SHOWN).map((state) => context.states.show(state)),
+    reasons: context.states.reasons([...order.slice(-1).map(({ state }) => state), ...states], kind),
   };
 }
 

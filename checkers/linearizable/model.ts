@@ -13,6 +13,12 @@ export type RegisterRole = 'read' | 'write' | 'cas';
 
 /** A model, extended with the optimization hooks that built-in models provide. */
 export interface Model<S> extends SequentialModel<S> {
+  /** Set for a user's model, whose hints may be wrong and whose results may mean anything. */
+  readonly isOwn?: true;
+  /** Whether different states may have the same key. See StateIds. */
+  readonly keyIsHash?: boolean;
+  /** The reasons that the model gives for refusing an operation in a state. */
+  reasons?(state: S, op: ModelOp): readonly string[];
   /** The role of each operation, if the model is a register. */
   readonly register?: Readonly<Record<string, RegisterRole>>;
   /**

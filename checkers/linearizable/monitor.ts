@@ -4,12 +4,10 @@ import {
   isClientOp,
   NS_PER_MS,
   parseJson,
-  realClock,
   TableBuilder,
   type Anomaly,
   type Checker,
   type CheckResult,
-  type Clock,
   type HistoryMonitor,
   type Key,
   type Op,
@@ -17,7 +15,8 @@ import {
   type ProcessId,
 } from '../../src/index.js';
 import { isRunnerNote, phaseOf, plural } from '../../src/internal.js';
-import { CHECK_EVERY } from '../shared/budget.js';
+import { searchable } from '../own-model/searchable.js';
+import { CHECK_EVERY, workClock } from '../shared/budget.js';
 import { listOf } from '../shared/words.js';
 import { checkTable } from './check.js';
 import type { AnyModel } from './model.js';
@@ -85,7 +84,7 @@ export class LinearizabilityMonitor implements HistoryMonitor {
   #firstResult = Infinity;
 
   constructor(model: AnyModel, options: MonitorOptions = {}) {
-    this.#model = model;
+    this.#model = searchable(model);
     this.#options = { ...DEFAULTS, ...options };
   }
 
@@ -225,13 +224,4 @@ function withEvents(table: OpTable, events: readonly Op[]): OpTable {
 /** Copies the event's value, because a client may keep modifying a list or object that it has returned. */
 function snapshot(op: Op): Op {
   return typeof op.value === 'object' && op.value !== null ? { ...op, value: parseJson(canonical(op.value)) } : op;
-}
-
-/**
- * A clock that advances a millisecond whenever it is read. A search reads its clock every CHECK_EVERY configurations,
- * so this turns all time limits of a check into limits on work.
- */
-function workClock(): Clock {
-  let readings = 0;
-  return { ...realClock(), now: () => readings++ * NS_PER_MS };
 }

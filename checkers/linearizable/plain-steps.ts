@@ -1,6 +1,7 @@
 import { OUTCOME, valueOf, type OpTable } from '../../src/index.js';
 import type { AnyModel, ModelOp } from './model.js';
 import type { Objects } from './object-history.js';
+import { StateIds } from './state-ids.js';
 import { IMPOSSIBLE } from './states.js';
 
 /** The roles of operations. `REFUSED` marks one that is malformed or that the model does not have. */
@@ -99,13 +100,13 @@ export class ModelSteps implements Steps {
   /** The index in `ops` of each row. */
   readonly #numbers: Int32Array;
   #ops: ModelOp[] = [];
-  #states: unknown[] = [];
-  #ids = new Map<string, number>();
+  #ids: StateIds;
 
   constructor(objects: Objects, model: AnyModel, initial: unknown) {
     this.#objects = objects;
     this.#model = model;
     this.#initial = model.init(initial);
+    this.#ids = new StateIds(model);
     this.#numbers = new Int32Array(objects.table.size);
   }
 
@@ -126,9 +127,10 @@ export class ModelSteps implements Steps {
         result: isJudged ? valueOf(values, result[row] as number, result2[row] as number) : undefined,
       });
     }
-    this.#states = [undefined];
-    this.#ids = new Map();
-    return this.#id(this.#initial);
+    this.#ids = new StateIds(this.#model);
+    // The number of LOST is taken.
+    this.#ids.states.push(undefined);
+    return this.#ids.id(this.#initial);
   }
 
   role(row: number): number {
@@ -142,11 +144,11 @@ export class ModelSteps implements Steps {
     const number = this.#numbers[row] as number;
     const op = this.#ops[number] as ModelOp;
     if (state === LOST && model.overwrites?.(op) !== true) return model.isBlind?.(op) === true ? LOST : IMPOSSIBLE;
-    const before = state === LOST ? this.#initial : this.#states[state];
+    const before = state === LOST ? this.#initial : this.#ids.states[state];
     const after = model.step(before, op);
     if (after === undefined) return IMPOSSIBLE;
     if (after === before && state !== LOST) return state;
-    return model.isBlind === undefined || this.#maySee(after, number) ? this.#id(after) : LOST;
+    return model.isBlind === undefined || this.#maySee(after, number) ? this.#ids.id(after) : LOST;
   }
 
   /** Without this test, every wrong order of appends would be a state of its own. */
@@ -157,13 +159,5 @@ export class ModelSteps implements Steps {
       if (op.known && model.isBlind?.(op) === false && model.leadsTo?.(state, op) !== false) return true;
     }
     return false;
-  }
-
-  #id(state: unknown): number {
-    const key = this.#model.key(state);
-    const known = this.#ids.get(key);
-    if (known !== undefined) return known;
-    this.#ids.set(key, this.#states.length);
-    return this.#states.push(state) - 1;
   }
 }

@@ -1,6 +1,7 @@
 import type { Kinds } from './kinds.js';
 import type { AnyModel } from './model.js';
 import { MISSING, PairCache } from './pair-cache.js';
+import { StateIds } from './state-ids.js';
 
 /** The operation cannot take effect in the state. */
 export const IMPOSSIBLE = -1;
@@ -24,8 +25,8 @@ const MAX_STATES = 2 ** 24 - 2 ** 20;
 export class States {
   readonly #model: AnyModel;
   readonly #kinds: Kinds;
-  readonly #states: unknown[] = [];
-  readonly #ids = new Map<string, number>();
+  readonly #ids: StateIds;
+  readonly #states: unknown[];
   /** The next state at index state * width + kind. Used while there are few states and kinds. */
   #dense = new Int32Array(0);
   #width = 0;
@@ -39,6 +40,8 @@ export class States {
   constructor(model: AnyModel, kinds: Kinds) {
     this.#model = model;
     this.#kinds = kinds;
+    this.#ids = new StateIds(model);
+    this.#states = this.#ids.states;
   }
 
   /** The state that represents all unseen states. Only an overwrite leads out of it. */
@@ -53,12 +56,10 @@ export class States {
 
   /** Returns the ID of a state, assigning one if necessary. */
   id(state: unknown): number {
-    const key = this.#model.key(state);
-    const known = this.#ids.get(key);
-    if (known !== undefined) return known;
-    this.#bytes += sizeOf(state, key);
-    this.#ids.set(key, this.#states.length);
-    return this.#states.push(state) - 1;
+    const fresh = this.#states.length;
+    const id = this.#ids.id(state);
+    if (id === fresh) this.#bytes += sizeOf(state, this.#ids.lastKey);
+    return id;
   }
 
   /** The state after an operation of the kind, or IMPOSSIBLE. */
@@ -106,6 +107,12 @@ export class States {
   show(state: number): string {
     const value = this.#states[state];
     return this.#model.show?.(value) ?? this.#model.key(value);
+  }
+
+  /** The different reasons that the model gives for refusing an operation of the kind in these states. */
+  reasons(states: readonly number[], kind: number): readonly string[] {
+    const op = this.#kinds.ops[kind] as Kinds['ops'][number];
+    return [...new Set(states.flatMap((state) => this.#model.reasons?.(this.#states[state], op) ?? []))];
   }
 
   /** The approximate memory in use, in bytes, or Infinity if no more states fit. */

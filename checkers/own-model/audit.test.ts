@@ -143,6 +143,50 @@ describe('a step that returns false or null', () => {
   });
 });
 
+describe('a step that wraps its next state', () => {
+  type Take = { readonly argument: unknown; readonly known: boolean; readonly result: unknown };
+  const fits = (left: number, { known, result }: Take): boolean => !known || result === left - 1;
+  const take = (left: number): Call => ['take', 1, left];
+
+  it.each<[string, (left: number, op: Take) => unknown]>([
+    ['a list', (left, op) => (fits(left, op) ? [left - 1] : [])],
+    [
+      'a list, and sometimes refuses',
+      (left, op) => (left === 0 || op.result === -1 ? undefined : [op.result].filter(() => fits(left, op))),
+    ],
+    ['a flag', (left, op) => ({ ok: fits(left, op), state: left - 1 })],
+    ['other fields', (left, op) => ({ legal: fits(left, op), next: left - 1 })],
+  ])('passes no history, if it returns %s', (_, step) => {
+    const { valid, summary } = check(bySteps('take', 10, step), take(9), take(9));
+    expect(valid).toBe('unknown');
+    expect(summary).toContain('anyOf(states)');
+  });
+
+  it('does not blame the system', () => {
+    const model = bySteps('take', 10, (left, op) =>
+      typeof left === 'number' && fits(left, op) ? [left - 1] : undefined,
+    );
+    expect(check(model, take(9), take(8)).valid).toBe('unknown');
+  });
+
+  it('may have a list of possible states as its state', () => {
+    const model = bySteps<number | number[]>('take', 10, (lefts, op) => {
+      const nexts = [lefts].flat().flatMap((left) => (fits(left, op) ? left - 1 : []));
+      return nexts.length === 0 ? undefined : nexts;
+    });
+    expect(check(model, take(9), take(8)).valid).toBe(true);
+    expect(check(model, take(9), take(9)).valid).toBe(false);
+  });
+
+  it('may have the fields ok and state in its state', () => {
+    const model = bySteps('take', { ok: true, state: 10 }, ({ state }, op) =>
+      fits(state, op) ? { ok: false, state: state - 1 } : undefined,
+    );
+    expect(check(model, take(9), take(8)).valid).toBe(true);
+    expect(check(model, take(9), take(9)).valid).toBe(false);
+  });
+});
+
 describe('a model that modifies its state', () => {
   const stack = byAnswers<unknown[]>('push pop', [], (state, { f, argument }) => {
     if (f === 'pop') return { state, result: state.pop() ?? null };
@@ -191,6 +235,9 @@ describe('a slip in a model is not blamed on the system', () => {
     ['returned a promise for get', async (state) => ({ state, result: 1 })],
     ['returned no field "state" for get', (state) => [state, 1]],
     ['returned no field "state" for get', () => ({ result: 1 })],
+    ['returned the unknown field "output" for get', (state) => ({ state, output: 2 })],
+    ['returned a boolean for get', () => false],
+    ['gave a Promise as the result of get', (state) => ({ state, result: Promise.resolve(1) })],
     ['gave a Set as the result of get', (state) => ({ state, result: new Set([1]) })],
   ] as [string, (state: number) => unknown][])('if it %s', (message, apply) => {
     const model = byAnswers('get', 0, apply as ModelByAnswers<number>['apply']);

@@ -1,30 +1,34 @@
 /**
- * Keeps a slip in a user's model from passing a wrong history. Two values are ambiguous: a result that is undefined,
- * and a next state that is false or null. If the model seems to mean "nothing" or "no" by them, the history is checked
- * again with that meaning, and is valid only if both checks agree.
+ * Keeps a slip in a user's model from causing a wrong verdict. A model that never refuses anything passes no history.
+ * Some values are also ambiguous: a result that is undefined, and a next state that is false, null or a wrapper. If the
+ * model seems to mean something else by them, the history is checked again with that meaning, and both must agree.
  */
 import { isUsageError, type CheckResult } from '../../src/index.js';
 import { OutOfTime } from '../../src/internal.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { builtInName } from '../meaning/index.js';
 import { listOf } from '../shared/words.js';
+import { ExactInputs } from './exact.js';
+import { withRemark } from './hints.js';
 import { madePure } from './purity.js';
-import { refusalLoophole } from './refusals.js';
+import { acceptsAnything, refusalLoophole } from './refusals.js';
 import { doubtfulNames, resultLoophole } from './results.js';
+import { searchable } from './searchable.js';
 import { Watch, withStep, type Loophole } from './watch.js';
+import { HOW_TO_STEP, wrapperOf } from './wrappers.js';
 
 type Check<R> = (model: AnyModel) => R;
 
 export function audited(model: AnyModel, initial: unknown, check: Check<CheckResult>): CheckResult {
   if (builtInName(model) !== '') return check(model);
-  const watch = new Watch(madePure(model), initial);
+  const watch = watchOf(model, initial);
   let audit: Audit;
   try {
-    audit = auditOf(check(watch.watched()), watch);
+    audit = auditOf(check(searchable(model, watch.watched())), watch);
   } catch (error) {
     audit = auditOfCrash(error, watch);
   }
-  return 'loophole' in audit ? audit.settle(check(withStep(model, audit.loophole.step))) : audit;
+  return 'loophole' in audit ? audit.settle(check(closing(audit.loophole, model))) : audit;
 }
 
 export async function auditedAsync(
@@ -33,48 +37,74 @@ export async function auditedAsync(
   check: Check<CheckResult | Promise<CheckResult>>,
 ): Promise<CheckResult> {
   if (builtInName(model) !== '') return check(model);
-  const watch = new Watch(madePure(model), initial);
+  const watch = watchOf(model, initial);
   let audit: Audit;
   try {
-    audit = auditOf(await check(watch.watched()), watch);
+    audit = auditOf(await check(searchable(model, watch.watched())), watch);
   } catch (error) {
     audit = auditOfCrash(error, watch);
   }
-  return 'loophole' in audit ? audit.settle(await check(withStep(model, audit.loophole.step))) : audit;
+  return 'loophole' in audit ? audit.settle(await check(closing(audit.loophole, model))) : audit;
+}
+
+function watchOf(model: AnyModel, initial: unknown): Watch {
+  return new Watch(madePure(model), new ExactInputs().value(initial));
+}
+
+function closing({ step }: Loophole, model: AnyModel): AnyModel {
+  return searchable(model, withStep(model, step));
 }
 
 /** A final result, or how to get one from a check without the loophole. */
 type Audit = CheckResult | { readonly loophole: Loophole; readonly settle: (strict: CheckResult) => CheckResult };
 
 function auditOf(result: CheckResult, watch: Watch): Audit {
-  // A loophole only adds possible orders, so it cannot cause a violation.
-  if (result.valid !== true) return result;
+  if (result.valid === 'unknown') return result;
+  const wrapper = wrapperOf(watch);
+  if (!result.valid) {
+    // The other loopholes only add possible orders, so they cannot cause a violation.
+    if (wrapper === undefined) return result;
+    return { loophole: wrapper, settle: ({ valid }) => (valid === true ? withheld(wrapper, AMBIGUOUS) : result) };
+  }
   const doubtful = doubtfulNames(watch);
   const neverChecked = [...watch.unchecked.keys()].filter((name) => !doubtful.includes(name));
-  const valid = withUncheckedRemark(result, neverChecked);
-  const loophole = refusalLoophole(watch) ?? resultLoophole(watch, doubtful);
+  const remark = `the model does not check the results of ${listOf(neverChecked)}`;
+  const valid = neverChecked.length === 0 ? result : withRemark(result, remark);
+  const refusal = refusalLoophole(watch);
+  if (refusal === undefined && acceptsAnything(watch)) return neverRefused(watch.model, wrapper);
+  if (wrapper?.isCertain === true) return withheld(wrapper, AMBIGUOUS);
+  const loophole = refusal ?? resultLoophole(watch, doubtful);
   if (loophole === undefined) return valid;
-  return { loophole, settle: (strict) => (strict.valid === true ? valid : withheld(strict, loophole)) };
+  return { loophole, settle: (strict) => (strict.valid === true ? valid : unlessUnknown(strict, loophole)) };
 }
 
-/** A model that gets its own refusal as a state often throws. Any other error is thrown again. */
+function neverRefused({ name }: AnyModel, wrapper: Loophole | undefined): CheckResult {
+  const cause = `the model ${name} refused no operation, even when it was given wrong results`;
+  const causes = wrapper === undefined ? cause : `${cause}: ${wrapper.cause}`;
+  return withheld(
+    { cause: causes, advice: HOW_TO_STEP },
+    'The model accepts every result, so it would pass any history.',
+  );
+}
+
+/** A model that gets its own refusal or wrapper as a state often throws. Any other error is thrown again. */
 function auditOfCrash(error: unknown, watch: Watch): Audit {
-  const isOfModel = !(error instanceof OutOfTime) && !isUsageError(error);
-  const loophole = isOfModel ? refusalLoophole(watch) : undefined;
+  if (error instanceof OutOfTime) throw error;
+  const wrapper = wrapperOf(watch);
+  if (wrapper?.isCertain === true) return withheld(wrapper, AMBIGUOUS);
+  const loophole = isUsageError(error) ? undefined : refusalLoophole(watch);
   if (loophole === undefined) throw error;
-  return { loophole, settle: (strict) => (strict.valid === true ? strict : withheld(strict, loophole)) };
+  return { loophole, settle: (strict) => (strict.valid === true ? strict : unlessUnknown(strict, loophole)) };
 }
 
-function withheld(strict: CheckResult, { cause, advice }: Loophole): CheckResult {
-  if (strict.valid !== false) return strict;
-  const brief = 'The model lets answers pass that it seems meant to refuse, and the verdict depends on them.';
+const LENIENT = 'The model lets answers pass that it seems meant to refuse, and the verdict depends on them.';
+const AMBIGUOUS = 'The model seems to wrap its next states, and the verdict depends on that.';
+
+function unlessUnknown(strict: CheckResult, loophole: Loophole): CheckResult {
+  return strict.valid === false ? withheld(loophole, LENIENT) : strict;
+}
+
+function withheld({ cause, advice }: Omit<Loophole, 'step'>, brief: string): CheckResult {
   const reason = { kind: 'too-little-evidence', brief, message: `${cause}.`, advice } as const;
   return { valid: 'unknown', summary: `${cause}. ${advice}`, anomalies: [], reason };
-}
-
-function withUncheckedRemark(result: CheckResult, names: readonly string[]): CheckResult {
-  if (names.length === 0) return result;
-  const remark = `the model does not check the results of ${listOf(names)}`;
-  const remarks = [...(result.extent?.remarks ?? []), remark];
-  return { ...result, summary: `${result.summary}; ${remark}`, extent: { unit: 'key', ...result.extent, remarks } };
 }

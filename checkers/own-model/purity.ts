@@ -2,6 +2,7 @@
 import { FaultlineError, notData, type ModelByAnswers } from '../../src/index.js';
 import { copyOf, isSameValue } from '../../src/internal.js';
 import type { AnyModel, ModelOp } from '../linearizable/model.js';
+import { structureOf } from './structure.js';
 import { attempt, withStep } from './watch.js';
 
 /** The first `PROBES` calls of each operation are examined, and then one in every `SAMPLE`. */
@@ -23,7 +24,7 @@ export function madePure(model: AnyModel): AnyModel {
     const count = (calls.get(op.f) ?? 0) + 1;
     calls.set(op.f, count);
     if (count > PROBES && count % SAMPLE !== 0) return;
-    if (notData(state) !== undefined) return requireSameKey(model, transition, state, op);
+    if (notData(state) !== undefined) return requireUnchanged(model, transition, state, op);
     modifies = modifiesCopies(transition, state, op);
     if (modifies && count > PROBES) throw impure(model, op.f);
   }
@@ -52,10 +53,11 @@ function modifiesCopies<O extends Input>(transition: Transition<O, unknown>, sta
   return !isSameValue(copiedState, state) || !isSameValue(copiedOp.argument, op.argument);
 }
 
-function requireSameKey<O extends Input>(model: AnyModel, transition: Transition<O, unknown>, state: unknown, op: O) {
-  const before = model.key(state);
+function requireUnchanged<O extends Input>(model: AnyModel, transition: Transition<O, unknown>, state: unknown, op: O) {
+  const textOf = (): string => model.key(state) + structureOf(state, '');
+  const before = textOf();
   attempt(() => transition(state, op));
-  if (model.key(state) !== before) throw impure(model, op.f);
+  if (textOf() !== before) throw impure(model, op.f);
 }
 
 function impure({ name }: AnyModel, f: string): FaultlineError {

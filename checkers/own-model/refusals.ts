@@ -1,8 +1,8 @@
 /** Tells whether a `step` that returns false or null means a state, or means that the operation is impossible. */
-import { canonical } from '../../src/index.js';
+import { canonical, isRecord } from '../../src/index.js';
 import type { ModelOp } from '../linearizable/model.js';
 import { listOf } from '../shared/words.js';
-import { attempt, noIn, THROWN, type Loophole, type No, type Watch } from './watch.js';
+import { attempt, isRefusal, noIn, THROWN, type Loophole, type No, type Watch } from './watch.js';
 
 /** A result that no operation has. */
 const NONSENSE = '\0no such result';
@@ -23,9 +23,15 @@ export function refusalLoophole(watch: Watch): Loophole | undefined {
   };
 }
 
+/** The results of `apply` are compared for the model, so only `step` can fail to refuse. */
+export function acceptsAnything(watch: Watch): boolean {
+  if ('apply' in watch.model || watch.calls.length === 0) return false;
+  const mayRefuse = (next: unknown): boolean => isRefusal(next) || noIn(next) !== undefined;
+  return !canRefuse(watch, watch.states, mayRefuse);
+}
+
 function isState(no: No, watch: Watch): boolean {
-  // Any list may come to begin with false.
-  if (no === '[false, state]' || isLike(no, watch.initial)) return canRefuse(watch, watch.states);
+  if (isLike(no, watch.initial)) return canRefuse(watch, watch.states);
   const states = watch.states.filter((state) => !isLike(no, state));
   if (!canRefuse(watch, states)) return false;
   // A model may refuse some operations in one way, and some in another.
@@ -33,16 +39,28 @@ function isState(no: No, watch: Watch): boolean {
 }
 
 /** Whether a state has the same type. */
-function isLike(no: 'false' | 'null', state: unknown): boolean {
+function isLike(no: No, state: unknown): boolean {
   return no === 'null' ? state === null : typeof state === 'boolean';
 }
 
-/** Whether `step` ever returns undefined. If not, it accepts every history. */
-function canRefuse(watch: Watch, states: readonly unknown[]): boolean {
+/** Whether `step` refuses any operation, with any result, in these states. If not, it accepts every history. */
+function canRefuse(watch: Watch, states: readonly unknown[], refuses = isRefusal): boolean {
   if (watch.hasRefused && states.length === watch.states.length) return true;
   const bare = Object.keys(watch.model.operations).map((f) => ({ f, argument: null, known: true, result: null }));
-  const probes = [...watch.calls, ...bare].flatMap((op) => [op, withNonsense(op)]);
-  return states.some((state) => probes.some((op) => stepOf(watch, state, op) === undefined));
+  const calls = [...watch.calls, ...bare];
+  const results = new Set([NONSENSE, true, false, ...calls.flatMap(({ result }) => [result, ...nearMisses(result)])]);
+  const probes = calls.flatMap((op) => [op, ...[...results].map((result) => ({ ...op, known: true, result }))]);
+  return states.some((state) => probes.some((op) => refuses(stepOf(watch, state, op))));
+}
+
+/** Other results of the same type, for a model that throws on nonsense. */
+function nearMisses(result: unknown): readonly unknown[] {
+  if (typeof result === 'number') return [result + 1, -1];
+  if (Array.isArray(result)) return [[], [...(result as unknown[]), NONSENSE]];
+  if (!isRecord(result)) return [];
+  return Object.entries(result).flatMap(([name, part]) =>
+    [NONSENSE, !part, ...nearMisses(part)].map((other) => ({ ...result, [name]: other })),
+  );
 }
 
 /** Whether an operation that leads to an ordinary state leads to this value once its result is wrong. */
@@ -66,6 +84,6 @@ function canGoOn(no: No, watch: Watch): boolean {
   return watch.calls.every((op) => stepOf(watch, state, op) !== THROWN);
 }
 
-const withNonsense = (op: ModelOp): ModelOp => ({ ...op, known: true, result: NONSENSE });
+export const withNonsense = (op: ModelOp): ModelOp => ({ ...op, known: true, result: NONSENSE });
 const stepOf = ({ model }: Watch, state: unknown, op: ModelOp): unknown => attempt(() => model.step(state, op));
-const isOrdinary = (next: unknown): boolean => next !== undefined && next !== THROWN && noIn(next) === undefined;
+const isOrdinary = (next: unknown): boolean => !isRefusal(next) && next !== THROWN && noIn(next) === undefined;

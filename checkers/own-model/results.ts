@@ -1,9 +1,10 @@
 /** Tells whether an `apply` that gives no result means "any answer is right", or means that nothing was found. */
 import { canonical } from '../../src/index.js';
 import type { ModelOp } from '../linearizable/model.js';
+import { isSameState } from '../linearizable/state-ids.js';
 import { replyOf } from '../meaning/replies.js';
 import { listOf } from '../shared/words.js';
-import { attempt, THROWN, type Applied, type Loophole, type Watch } from './watch.js';
+import { attempt, isRefusal, THROWN, type Applied, type Loophole, type Watch } from './watch.js';
 
 /** What one call does in the states of the sample. */
 interface Behavior {
@@ -39,7 +40,7 @@ export function resultLoophole(watch: Watch, names: readonly string[]): Loophole
   return {
     step: (state, op) => {
       const next = model.step(state, op);
-      if (next === undefined || (op.result ?? null) === null || !names.includes(op.f)) return next;
+      if (isRefusal(next) || (op.result ?? null) === null || !names.includes(op.f)) return next;
       const applied = watch.apply(state, op);
       if (applied === undefined || applied.result !== undefined) return next;
       const isAcknowledged = !('result' in applied) && changes(watch, state, applied) && acknowledges(op);
@@ -70,7 +71,7 @@ function behaviorOf(op: ModelOp, watch: Watch): Behavior {
 }
 
 function changes({ model }: Watch, state: unknown, applied: Applied): boolean {
-  return attempt(() => model.key(applied.state) !== model.key(state)) === true;
+  return attempt(() => isSameState({ key: (one) => model.key(one), keyIsHash: true }, applied.state, state)) === false;
 }
 
 function acknowledges({ f, argument, result }: ModelOp): boolean {

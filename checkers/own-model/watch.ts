@@ -1,12 +1,14 @@
 /** Observes what a user's model does during a check, and keeps samples with which it can be probed afterward. */
 import type { ModelByAnswers } from '../../src/index.js';
+import { isMarked, statesIn, type Answer } from '../../src/internal.js';
 import type { AnyModel, ModelOp } from '../linearizable/model.js';
+import { StateIds } from '../linearizable/state-ids.js';
 
 /** What `apply` returns for an operation that is possible. */
-export type Applied = NonNullable<ReturnType<ModelByAnswers<unknown>['apply']>>;
+export type Applied = Answer<unknown>;
 
 /** A value that many programs return to say no, but that faultline takes for the next state. */
-export type No = 'false' | 'null' | '[false, state]';
+export type No = 'false' | 'null';
 
 const MAX_STATES = 24;
 /** A model may stay in a few states forever, and a key takes long to compute. */
@@ -26,10 +28,18 @@ export function attempt<T>(probe: () => T): T | typeof THROWN {
   }
 }
 
+export function isRefusal(next: unknown): boolean {
+  return next === undefined || (isMarked(next) && statesIn(next).length === 0);
+}
+
 export function noIn(value: unknown): No | undefined {
   if (value === false) return 'false';
-  if (value === null) return 'null';
-  return Array.isArray(value) && value.length === 2 && value[0] === false ? '[false, state]' : undefined;
+  return value === null ? 'null' : undefined;
+}
+
+/** All that a model's `apply` allows. Empty if it has none. */
+export function answersOf(model: AnyModel, state: unknown, { f, argument }: ModelOp): readonly Applied[] {
+  return statesIn((model as Partial<ModelByAnswers<unknown>>).apply?.(state, { f, argument }) ?? undefined);
 }
 
 /** A copy of a model with another `step`. The original may be an instance of a class. */
@@ -46,8 +56,8 @@ export class Watch {
   readonly model: AnyModel;
   readonly initial: unknown;
   /** Some different states, beginning with the initial one. */
-  readonly states: unknown[] = [];
-  /** Whether `step` has ever returned undefined. */
+  readonly states: readonly unknown[];
+  /** Whether `step` has ever allowed no next state. */
   hasRefused = false;
   /** Some operations for which `step` returned each of these. */
   readonly noes = new Map<No, ModelOp[]>();
@@ -56,13 +66,15 @@ export class Watch {
   /** By name, some operations whose answers passed only because `apply` gave no result. */
   readonly unchecked = new Map<string, ModelOp[]>();
   readonly #calls = new Map<string, ModelOp[]>();
-  readonly #keys = new Set<unknown>();
+  readonly #ids: StateIds;
   #compared = 0;
 
   constructor(model: AnyModel, initial: unknown) {
     this.model = model;
-    this.initial = model.init(initial);
-    this.#noteState(this.initial);
+    this.#ids = new StateIds({ key: (state) => String(attempt(() => model.key(state))), keyIsHash: true });
+    this.states = this.#ids.states;
+    for (const state of statesIn(model.init(initial))) this.#noteState(state);
+    [this.initial] = this.states;
   }
 
   /** Some operations of each name. */
@@ -75,19 +87,21 @@ export class Watch {
     return withStep(this.model, (state, op) => this.#step(state, op));
   }
 
-  /** What the model's `apply` returns. Undefined if it has none. */
-  apply(state: unknown, { f, argument }: ModelOp): Applied | undefined {
-    return (this.model as Partial<ModelByAnswers<unknown>>).apply?.(state, { f, argument }) ?? undefined;
+  /** What the model's `apply` returns. Of several answers, one without a result matters most. */
+  apply(state: unknown, op: ModelOp): Applied | undefined {
+    const answers = answersOf(this.model, state, op);
+    return answers.length > 1 ? (answers.find(({ result }) => result === undefined) ?? answers[0]) : answers[0];
   }
 
   #step(state: unknown, op: ModelOp): unknown {
     const next = this.model.step(state, op);
     keep(this.#calls, op.f, op);
-    if (next === undefined) {
+    if (isRefusal(next)) {
       this.hasRefused = true;
       return next;
     }
-    this.#noteState(next);
+    if (isMarked(next)) for (const one of statesIn(next)) this.#noteState(one);
+    else this.#noteState(next);
     if ('apply' in this.model) this.#noteResult(state, op);
     else this.#noteNo(next, op);
     return next;
@@ -95,10 +109,7 @@ export class Watch {
 
   #noteState(state: unknown): void {
     if (this.states.length === MAX_STATES || this.#compared++ > MAX_COMPARED_STATES) return;
-    const key = attempt(() => this.model.key(state));
-    if (this.#keys.has(key)) return;
-    this.#keys.add(key);
-    this.states.push(state);
+    this.#ids.id(state);
   }
 
   #noteResult(state: unknown, op: ModelOp): void {

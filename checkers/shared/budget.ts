@@ -127,3 +127,12 @@ export function limitHit(budget: Budget, objectBytes: number, arrayBytes: number
   if (objectBytes + arrayBytes > budget.memoryBytes) return 'memory';
   return expired(budget) ? 'time' : undefined;
 }
+
+/**
+ * A clock that advances a millisecond whenever it is read. A search reads its clock every CHECK_EVERY configurations,
+ * so this turns all time limits of a check into limits on work.
+ */
+export function workClock(): Clock {
+  let readings = 0;
+  return { ...realClock(), now: () => readings++ * NS_PER_MS };
+}

@@ -29,13 +29,13 @@ interface Slip {
 /**
  * Returns a function that adds a hint to a finding if the client may have changed a value's type. A client that returns
  * numbers as text makes a correct result look like a value that was never written. `initial` is the state of a key that
- * was never written.
+ * was never written. The operations of a user's own model may answer with a flag or a count, which need no origin.
  */
-export function typeSlips(table: OpTable, initial: unknown): (anomaly: Finding) => Finding {
+export function typeSlips(table: OpTable, initial: unknown, isOwnModel = false): (anomaly: Finding) => Finding {
   let origins: Origins | undefined;
   return (anomaly) => {
     origins ??= new Origins(table, initial);
-    const slip = firstSlip(anomaly.ops, table, origins);
+    const slip = firstSlip(anomaly.ops, table, origins, isOwnModel);
     if (slip === undefined) return anomaly;
     const { row, seen, meant, how } = slip;
     const message = withCause(anomaly.message, seen, meant, how);
@@ -46,12 +46,13 @@ export function typeSlips(table: OpTable, initial: unknown): (anomaly: Finding) 
   };
 }
 
-function firstSlip(events: readonly number[], table: OpTable, origins: Origins): Slip | undefined {
+function firstSlip(events: readonly number[], table: OpTable, origins: Origins, isOwnModel: boolean): Slip | undefined {
   for (const row of rowsOf(events, table)) {
     const result = valueOf(table.values, table.result[row] as number, table.result2[row] as number);
     for (const seen of partsOf(result)) {
       if (seen !== null && origins.of(seen) !== undefined) continue;
       for (const meant of otherTypesOf(seen)) {
+        if (isOwnModel && typeof seen !== 'string' && typeof meant !== 'string') continue;
         const how = origins.of(meant);
         if (how !== undefined) return { row, seen, meant, how };
       }

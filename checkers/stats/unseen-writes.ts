@@ -10,6 +10,8 @@ import {
 } from '../../src/index.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { isTransactionModel } from '../linearizable/models/index.js';
+import { isSameState } from '../linearizable/state-ids.js';
+import { searchable } from '../own-model/searchable.js';
 import { builtInName, likelyTable } from '../meaning/index.js';
 import { isChangeName, TAKES } from '../meaning/terms.js';
 import { because } from './evidence.js';
@@ -69,14 +71,15 @@ export function unseenWrites(recorded: OpTable, subject: Subject): string | unde
 }
 
 function witnessOf(subject: Subject): Witness {
-  const { model, initial } = subject;
+  const { initial } = subject;
   const byName = witnessByName(subject);
-  if (model === undefined) return byName;
+  if (subject.model === undefined) return byName;
+  const model = searchable(subject.model);
   const start = model.init(initial);
   const name = builtInName(model);
   const leavesStart = ({ f, value }: Op, known: boolean, result?: unknown): boolean => {
     const next = model.step(start, { f: isTransactionModel(name) ? 'txn' : f, argument: value, known, result });
-    return next === undefined || model.key(next) !== model.key(start);
+    return next === undefined || !isSameState(model, next, start);
   };
   if (name === '') {
     // Only its steps tell what the operations of a user's model do. It need not know those that failed.

@@ -2,15 +2,16 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { defineModel } from '../../../src/plugin/define-model.js';
+import { anyOf, wrong } from '../../../src/plugin/next-states.js';
 
 export type Exports = Readonly<Record<string, unknown>>;
 export type Importer = (url: string) => Promise<Exports>;
 
 /** Words of a module that needs other modules or CommonJS, or may wait for something. */
 const NEEDS_HOOKS = /\b(import|from\s*['"]|require|exports|await|__dirname|__filename)/;
-/** The one import that a plain module may have. It gets the function through a global variable. */
-const IMPORT_OF_DEFINE_MODEL = /^import *\{ *defineModel *\} *from *['"]faultline['"]/m;
-const GLOBAL = 'faultline.defineModel';
+/** The one import that a plain module may have. It gets the functions through a global variable. */
+const IMPORT_FOR_MODELS = /^import *(\{(?:\s*(?:anyOf|defineModel|wrong)\b\s*,?)+\s*\}) *from *['"]faultline['"]/m;
+const GLOBAL = 'faultline.forModels';
 
 /** The models that were imported before the command began, by path. */
 export const preloaded = new Map<string, Exports>();
@@ -20,11 +21,11 @@ export async function importIfPlain(path: string, instance: number, importer: Im
   try {
     if (!path.endsWith('.mjs')) return undefined;
     const original = readFileSync(path, 'utf8');
-    const source = original.replace(IMPORT_OF_DEFINE_MODEL, `const defineModel = globalThis[Symbol.for('${GLOBAL}')]`);
+    const source = original.replace(IMPORT_FOR_MODELS, `const $1 = globalThis[Symbol.for('${GLOBAL}')]`);
     if (NEEDS_HOOKS.test(source)) return undefined;
     const { href } = pathToFileURL(realpathSync(path));
     if (source === original) return await importer(`${href}?${instance}`);
-    Object.assign(globalThis, { [Symbol.for(GLOBAL)]: defineModel });
+    Object.assign(globalThis, { [Symbol.for(GLOBAL)]: { anyOf, defineModel, wrong } });
     // Stack traces show the URL of the comment.
     const named = encodeURIComponent(`${source}\n//# sourceURL=${href}`);
     return await importer(`data:text/javascript,${named}#${instance}`);
