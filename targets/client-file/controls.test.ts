@@ -33,6 +33,10 @@ describe('the exports', () => {
 
   it.each([
     [{ compactAfter: 100 }, 'Did you mean compactsAfter?'],
+    [{ isolation: 'snapshot-isolation' }, 'Did you mean promise?'],
+    [{ level: 'read-your-writes' }, 'Did you mean promise?'],
+    [{ survivesPowerLoss: true }, 'Did you mean survivesPower?'],
+    [{ survives_power_failure: true }, 'Did you mean survivesPower?'],
     [{ members: { ...members, list: [] } }, 'not a function'],
   ])('%o are refused', (more, message) => {
     expect(() => fileWith(more)).toThrow(message);

@@ -5,6 +5,7 @@ import { isRecord } from '../../src/history/is-record.js';
 import { READ_REPLICA } from '../../src/history/replicas.js';
 import type { OperationForm, Workload } from '../../src/plugin/workload.js';
 import { workloads } from '../../runner/registry/built-ins.js';
+import { isLevel, isTimeless } from '../../runner/registry/promises.js';
 import { lookUp } from '../../runner/shared/suggest.js';
 import { hasAny, identifierOf, membersOf, type Exports, type Functions, type UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
@@ -25,16 +26,20 @@ const OPTIONAL_PARAMETERS = /^[^)]*(\.\.\.|=(?!>))/;
 /** A return statement, or a body whose source cannot be read. */
 const MAY_RETURN = /\breturn\b|\[native code\]/;
 
+/** A leading underscore marks a helper. */
+const INNER_UNDERSCORES = /(?<=[a-z])_/gi;
+
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   connect: ['open'],
   close: ['disconnect'],
   setup: ['init'],
   remove: ['del', 'delete'],
   primary: ['leader', 'master'],
-  promise: ['consistency'],
+  promise: ['consistency', 'consistencyLevel', 'consistencyModel', 'guarantee', 'isolation', 'isolationLevel'],
+  survivesPower: ['powerSafe', 'survivesPowerCut', 'survivesPowerFailure', 'survivesPowerLoss'],
   detectionMs: ['detection', 'detectms', 'detectiontime', 'detectiontimems', 'detectiontimeout'],
   failover: ['hasfailover', 'nofailover'],
-  oneLeaderPerTerm: ['singleleaderperterm', 'one_leader_per_term'],
+  oneLeaderPerTerm: ['singleleaderperterm'],
   ignoredLogPatterns: ['excludedlogpatterns', 'excludelogpatterns'],
 };
 
@@ -126,10 +131,16 @@ export function refuseMisspelled(exports: Exports, ...chosen: readonly Workload[
     const isGroup = isRecord(value) && key in workloads;
     if (isGroup || functionNames.includes(key) || key in SETTING_ROWS) continue;
     const names = typeof value === 'function' ? functionNames : otherNames;
-    const meant = names.find((name) => !isPresent(exports, name) && resembles(key, name));
+    const isMeant = (name: string): boolean => resembles(key, name) || (name === 'promise' && isPromise(value));
+    const meant = names.find((name) => !isPresent(exports, name) && isMeant(name));
     if (meant !== undefined)
       throw mistake(`unknown export "${key}". Did you mean ${meant}?`, `Rename it to ${meant}, or do not export it.`);
   }
+}
+
+/** Whether a value is the name of an isolation level or of a promise about sessions, as `--promise` spells it. */
+function isPromise(value: unknown): boolean {
+  return typeof value === 'string' && (isLevel(value) || isTimeless(value));
 }
 
 /** Whether the file has a member of this name, at the top level or in a group. */
@@ -138,9 +149,9 @@ function isPresent(exports: Exports, name: string): boolean {
   return [exports, ...groups].some((members) => isRecord(members) && name in members);
 }
 
-/** Whether `key` differs from `name` by its case, by one letter or by the order of its letters, or is a synonym. */
+/** Whether `key` differs from `name` by case and underscores, one letter or the order of letters, or is a synonym. */
 function resembles(key: string, name: string): boolean {
-  const word = key.toLowerCase();
+  const word = key.replace(INNER_UNDERSCORES, '').toLowerCase();
   const allowedEdits = name.length > 3 ? 1 : 0;
   if (distance(word, name.toLowerCase()) <= allowedEdits) return true;
   if (sortedLetters(word) === sortedLetters(name)) return true;
