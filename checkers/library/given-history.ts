@@ -12,7 +12,7 @@ import {
   type OpType,
   type Operation,
 } from '../../src/index.js';
-import { argumentOf } from '../../src/internal.js';
+import { argumentOf, callOrder, Ties, type CallColumns } from '../../src/internal.js';
 
 /** An invocation, or the completion of its process's pending invocation. Events must be listed in real-time order. */
 export interface HistoryEvent {
@@ -45,8 +45,8 @@ export interface HistoryOperation {
   /** The result, as JSON data. Defaults to null. */
   readonly result?: unknown;
   /**
-   * The times of invocation and completion, from a single clock in any unit. Equal times count as concurrent. Without
-   * `end`, the outcome is unknown and the operation may still take effect.
+   * The times of invocation and completion, from a single clock in any unit. Equal times count as concurrent,
+   * except within one process. Without `end`, the outcome is unknown and the operation may still take effect.
    */
   readonly start: number;
   readonly end?: number | undefined;
@@ -67,6 +67,8 @@ export type HistoryCompletion = Omit<HistoryEvent, 'process' | 'f'> & Partial<Pi
 
 /** A validated history. */
 export interface Accepted {
+  /** For operations, how their equal times were ordered, and the same history in another such order. */
+  readonly tied?: { readonly ties: Ties; reordered(ties: Ties): Accepted };
   /** The kind of item in the input array. */
   readonly noun: 'event' | 'operation';
   /** The client operations, in order of invocation. */
@@ -218,13 +220,16 @@ function errorIn({ error }: Fields): Pick<Op, 'error'> {
 }
 
 /** An event that has no index yet. */
-interface Draft {
-  readonly item: number;
-  readonly event: Omit<Op, 'index'>;
+type Draft = Omit<Op, 'index'>;
+type Call = readonly [invoke: Draft, completion?: Draft];
+
+interface Begun {
+  readonly invoke: Op;
+  completion?: Op;
 }
 
 function acceptOperations(items: readonly unknown[]): Accepted {
-  const drafts = items.flatMap((item, i) => draftsOf(fieldsOf(item, `operation ${i}`, OPERATION), i));
+  const calls = items.map((item, i) => draftsOf(fieldsOf(item, `operation ${i}`, OPERATION), i));
   const named = items.filter((item) => (item as Fields).process !== undefined).length;
   if (named > 0 && named < items.length) {
     const without = items.findIndex((item) => (item as Fields).process === undefined);
@@ -234,33 +239,41 @@ function acceptOperations(items: readonly unknown[]): Accepted {
       'Give all operations a process, or none.',
     );
   }
-  // Intervals are closed. An operation that completes just as another starts is concurrent with it, because equal clock
-  // readings prove no order.
-  drafts.sort(
-    (a, b) =>
-      a.event.time - b.event.time ||
-      Number(a.event.type !== 'invoke') - Number(b.event.type !== 'invoke') ||
-      a.item - b.item,
-  );
-  const made: { invoke: Op; completion?: Op }[] = [];
-  const byItem = new Map<number, { invoke: Op; completion?: Op }>();
-  for (const [index, { item, event }] of drafts.entries()) {
-    const op: Op = { index, ...event };
-    const operation = byItem.get(item);
-    if (operation !== undefined) operation.completion = op;
-    else {
-      const begun = { invoke: op };
-      byItem.set(item, begun);
-      made.push(begun);
-    }
-  }
-  const at = (events: readonly number[]): readonly number[] => [
-    ...new Set(events.flatMap((event) => drafts[event]?.item ?? [])),
-  ];
-  return { noun: 'operation', operations: made, at, hasProcesses: named > 0 || items.length === 0 };
+  return inOrder(calls, named > 0 || items.length === 0, new Ties());
 }
 
-function draftsOf(fields: Fields, item: number): readonly Draft[] {
+function inOrder(calls: readonly Call[], hasProcesses: boolean, ties: Ties): Accepted {
+  const events = callOrder(columnsOf(calls), ties);
+  const operations: Begun[] = [];
+  const byItem: (Begun | undefined)[] = Array.from(calls, () => undefined);
+  for (const [index, event] of events.entries()) {
+    const item = event >> 1;
+    const [invoke, completion] = calls[item] as Call;
+    const begun = byItem[item];
+    if (begun === undefined) operations.push((byItem[item] = { invoke: { index, ...invoke } }));
+    else begun.completion = { index, ...(completion as Draft) };
+  }
+  const itemOf = (index: number) => (index in events ? (events[index] as number) >> 1 : []);
+  const at = (indexes: readonly number[]): readonly number[] => [...new Set(indexes.flatMap(itemOf))];
+  const reordered = (other: Ties): Accepted => inOrder(calls, hasProcesses, other);
+  return { noun: 'operation', operations, at, hasProcesses, tied: { ties, reordered } };
+}
+
+function columnsOf(calls: readonly Call[]): CallColumns {
+  const start = new Float64Array(calls.length);
+  const end = new Float64Array(calls.length);
+  const client = new Int32Array(calls.length);
+  const ids = new Map<unknown, number>();
+  for (const [item, [invoke, completion]] of calls.entries()) {
+    start[item] = invoke.time;
+    end[item] = completion?.time ?? Infinity;
+    if (!ids.has(invoke.process)) ids.set(invoke.process, ids.size);
+    client[item] = ids.get(invoke.process) as number;
+  }
+  return { start, end, client, clients: ids.size };
+}
+
+function draftsOf(fields: Fields, item: number): Call {
   const where = `operation ${item}`;
   const { start, end } = timesIn(fields, where);
   const { process = item } = fields;
@@ -271,10 +284,10 @@ function draftsOf(fields: Fields, item: number): readonly Draft[] {
   const type = outcomeIn(fields, where);
   const common = { process, f: nameIn(fields, where), ...keyIn(fields, where) };
   const argument = dataIn(fields, 'value', where);
-  const invoke: Draft = { item, event: { time: start, type: 'invoke', value: argument, ...common } };
+  const invoke: Draft = { time: start, type: 'invoke', value: argument, ...common };
   if (end === undefined) return [invoke];
   const value = type === 'ok' ? dataIn(fields, 'result', where) : argument;
-  return [invoke, { item, event: { time: end, type, value, ...common, ...errorIn(fields) } }];
+  return [invoke, { time: end, type, value, ...common, ...errorIn(fields) }];
 }
 
 function timesIn({ start, end }: Fields, where: string): { readonly start: number; readonly end?: number } {

@@ -67,7 +67,7 @@ export function knownOperations({ operations }: ModelRow): IsOperation {
 }
 
 /** The values of `--format`, `--map`, `--keyed` and `--order`. */
-export interface FormatFlags extends Pick<OrderWatch, 'onDoubt' | 'period'> {
+export interface FormatFlags extends Pick<OrderWatch, 'onDoubt' | 'period' | 'ties'> {
   readonly format?: string | undefined;
   readonly map?: string | undefined;
   readonly keyed?: boolean | undefined;
@@ -102,6 +102,7 @@ export function inputOf(source: string, flags: FormatFlags, context: CliContext,
     isOperation: isClientCall,
     onDoubt: flags.onDoubt,
     period: flags.period,
+    ties: flags.ties,
     timer: flags.timer,
     onChunk: (chunk) => flags.glimpse?.keep(chunk),
     ...formatOf(flags),

@@ -1,8 +1,8 @@
+import { FaultlineError } from '../../src/errors.js';
 import { shorten } from '../../src/history/call-text.js';
 import type { OpTable, PassedOver } from '../../src/history/table/index.js';
 import { andList, plural, printable } from '../../runner/shared/text.js';
-import { usageError } from '../../src/options/option-spec.js';
-import { isOfSessions } from '../../runner/registry/promises.js';
+import { isOfSessions, isTimeless } from '../../runner/registry/promises.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
 
 /** At most this many processes are listed in a message. */
@@ -58,12 +58,22 @@ export function unlessClientsLeftOut(result: CheckResult, { passedOver = [] }: O
   return { ...result, valid: 'unknown', summary: `${reason.message}; without them: ${result.summary}`, reason };
 }
 
+/** The refusal of a check that needs the order of each client's operations. */
+export class UnknownSessions extends FaultlineError {
+  /** Whether the check also depends on the order of different clients' operations. */
+  readonly needsTime: boolean;
+
+  constructor(strays: number, promise: string | undefined, isLog: boolean) {
+    const message =
+      `${isLog ? 'a log' : promise} needs the order in which each client worked, which is unknown for ` +
+      `${plural(strays, 'operation')}: the process is missing, or its previous operation has not ended`;
+    const hint = 'Give each thread its own process, and use a clock that advances between two of its operations.';
+    super('bad-option', message, { kind: 'usage', hint });
+    this.needsTime = isLog || !isTimeless(promise ?? '');
+  }
+}
+
 /** Rejects a check that needs the order of each client's operations, if the history does not tell it. */
 export function assertSessions({ strays = 0 }: OpTable, promise: string | undefined, isLog = false): void {
-  if (strays === 0 || !(isLog || isOfSessions(promise ?? ''))) return;
-  throw usageError(
-    `${isLog ? 'a log' : promise} needs the order in which each client worked, which is unknown for ` +
-      `${plural(strays, 'operation')}: the process is missing, or its previous operation has not ended`,
-    'Give each thread its own process, and use a clock that advances between two of its operations.',
-  );
+  if (strays > 0 && (isLog || isOfSessions(promise ?? ''))) throw new UnknownSessions(strays, promise, isLog);
 }

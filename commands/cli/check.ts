@@ -5,6 +5,7 @@ import { parseFlags } from '../../runner/shared/load-options.js';
 import { duration, flag, text, usageError, option, type OptionValues, size } from '../../src/options/option-spec.js';
 import { EXIT, FaultlineError } from '../../src/errors.js';
 import { parseJson } from '../../src/history/json.js';
+import { Ties } from '../../src/history/ties.js';
 import { deadlineIn } from '../../src/time/deadline.js';
 import { Period } from '../../runner/formats/period.js';
 import { ReadTimer } from '../../runner/formats/read-timer.js';
@@ -31,6 +32,7 @@ import { commandWith } from './options.js';
 import { filesText, fileText } from '../check/text.js';
 import { mergeVerdicts } from '../../src/history/op.js';
 import { judgeFile } from '../check/file.js';
+import { judgeWithTies } from '../check/ties.js';
 import { ANY_ROW } from '../check/read-table.js';
 
 const OPTIONS = {
@@ -173,10 +175,19 @@ async function judge(history: Source, asked: CheckOptions, limits: TimedLimits, 
   const options = flagsFor(history, asked, context);
   const details = options.json === true || options.explain !== undefined;
   const { path, joined, period } = history;
-  const judgeWith = (trialContext: CliContext, flags: FormatFlags) => {
-    const timer = new ReadTimer(limits.deadline, options.timeLimit === undefined);
-    const reading = { ...options, ...flags, joined, period, timer };
-    return judgeFile(path, reading, { ...limits, details }, trialContext, prefix);
+  const judgeWith = (orderContext: CliContext, flags: FormatFlags) => {
+    const judgeTied = (trialContext: CliContext, ties: Ties, isProbe = false) => {
+      const timer = new ReadTimer(limits.deadline, options.timeLimit === undefined);
+      const reading = { ...options, ...flags, joined, period, timer, ties };
+      return judgeFile(
+        path,
+        reading,
+        { ...limits, ...(isProbe ? { explain: false } : { details }) },
+        trialContext,
+        prefix,
+      );
+    };
+    return judgeWithTies({ paths: joined ?? [path], stdin: flags.stdin, judge: judgeTied }, orderContext);
   };
   // Joined files have no order of lines that their times could contradict.
   if (joined !== undefined) return { file: await judgeWith(context, {}), format: formatOf(options) };
@@ -196,10 +207,11 @@ async function checkFile(
   const keptMs = end.at - deadline.at;
   const { file, format } = await judge(source, options, { ...limits, deadline }, context);
   const reopen = async (timer: ReadTimer) => {
+    const ties = new Ties(file.plan);
     if (source.joined === undefined)
-      return openThrough(options.map, source.path, { name: source.path, ...format, timer });
+      return openThrough(options.map, source.path, { name: source.path, ...format, timer, ties });
     const { openJoined } = await import('../check/joined-input.js');
-    return openJoined(source.joined, { ...format, map: options.map, timer }, ANY_ROW, silenced(context));
+    return openJoined(source.joined, { ...format, map: options.map, timer, ties }, ANY_ROW, silenced(context));
   };
   const history = source.path === '-' ? undefined : reopen;
   try {

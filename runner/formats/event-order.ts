@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../src/errors.js';
 import type { OpType, ProcessId } from '../../src/history/op.js';
 import { mayBeClient } from '../../src/history/table/index.js';
+import type { Ties } from '../../src/history/ties.js';
 import { Clock } from './clock.js';
 import { shortened, type Place } from './import/text-error.js';
 import type { Period } from './period.js';
@@ -38,6 +39,8 @@ export interface OrderWatch {
   readonly period?: Period | undefined;
   /** The clock that the history shares with other files. */
   readonly clock?: Clock | undefined;
+  /** Orders the events that have the same time, if the times decide the order. */
+  readonly ties?: Ties | undefined;
   /** What decides the order of events. By default, their indices and times must agree with their lines. */
   readonly order?: Order | undefined;
 }

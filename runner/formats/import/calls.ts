@@ -1,10 +1,11 @@
+import { callOrder } from '../../../src/history/call-order.js';
 import { wholeNumber } from '../../../src/history/exact-number.js';
 import type { ProcessId } from '../../../src/history/op.js';
-import { orderOf } from '../../../src/history/order-of.js';
+import { Ties } from '../../../src/history/ties.js';
 
 const NONE = -1;
 /** New processes are numbered after the others, except for those too large to count on from, like the name `3e81`. */
-const MAX_COUNTED = 2 ** 52;
+export const MAX_COUNTED = 2 ** 52;
 
 /** The start or the end of a call. */
 export interface Moment {
@@ -66,30 +67,21 @@ export class Calls {
     return { clients: this.#clients, first, last };
   }
 
-  /** Call it once, after the last `add`. Equal times prove no order, so such calls overlap. */
-  *moments(): Generator<Moment> {
+  /** Call it once, after the last `add`. */
+  *moments(ties = new Ties()): Generator<Moment> {
     const start = this.#start.subarray(0, this.#size);
     const end = this.#end.subarray(0, this.#size);
-    const byStart = orderOf(start);
-    const byEnd = orderOf(end, byStart.slice());
+    const events = callOrder({ start, end, client: this.#client, clients: this.#clients.length }, ties);
     const processes = new Processes(this.#clients, this.#client, end);
-    const firstStart = start[byStart[0] ?? 0] ?? 0;
-    let begun = 0;
-    for (let ended = 0; ended < byEnd.length; ended++) {
-      const ending = byEnd[ended] as number;
-      const until = end[ending] as number;
-      for (; begun < byStart.length && (start[byStart[begun] as number] as number) <= until; begun++) {
-        const row = byStart[begun] as number;
-        const isStray = processes.assign(row, start[row] as number);
-        yield this.#moment(row, true, processes.of(row), isStray, (start[row] as number) - firstStart);
-      }
-      if (until === Infinity) return;
-      yield this.#moment(ending, false, processes.of(ending), false, until - firstStart);
+    const firstStart = start[(events[0] ?? 0) >> 1] ?? 0;
+    for (let n = 0; n < events.length; n++) {
+      const row = (events[n] as number) >> 1;
+      const isInvoke = ((events[n] as number) & 1) === 0;
+      const isStray = isInvoke && processes.assign(row);
+      if (!isInvoke) processes.hasEnded[row] = 1;
+      const time = ((isInvoke ? start : end)[row] as number) - firstStart;
+      yield { content: this.#content[row] as number, isInvoke, process: processes.of(row), isStray, time };
     }
-  }
-
-  #moment(row: number, isInvoke: boolean, process: ProcessId, isStray: boolean, time: number): Moment {
-    return { content: this.#content[row] as number, isInvoke, process, isStray, time };
   }
 
   #idOf(client: ProcessId): number {
@@ -102,6 +94,8 @@ export class Calls {
 
 /** Gives each call a process, which can have only one open operation. */
 class Processes {
+  /** By row, 1 once the end of the call has had its turn. */
+  readonly hasEnded: Uint8Array;
   readonly #clients: readonly ProcessId[];
   /** By row, the ID of the client, which `assign` replaces. */
   readonly #column: Int32Array;
@@ -116,18 +110,19 @@ class Processes {
     this.#clients = clients;
     this.#column = column;
     this.#end = end;
+    this.hasEnded = new Uint8Array(end.length);
     this.#last = new Int32Array(clients.length).fill(NONE);
     const numbers = clients.map(Number).filter((number) => number < MAX_COUNTED);
     this.#firstNew = 1 + numbers.reduce((most, number) => Math.max(most, number), 0);
   }
 
   /** Calls must come in the order of their starts. Returns whether this one is outside its client's sequence. */
-  assign(row: number, start: number): boolean {
+  assign(row: number): boolean {
     const column = this.#column;
     const client = column[row] as number;
     const last = client === NONE ? NONE : (this.#last[client] as number);
     const lastEnd = last === NONE ? -Infinity : (this.#end[last] as number);
-    const overlapsLast = lastEnd !== Infinity && lastEnd >= start;
+    const overlapsLast = lastEnd !== Infinity && this.hasEnded[last] === 0;
     if (client === NONE || overlapsLast) {
       column[row] = ~this.#added++;
       return true;

@@ -95,11 +95,13 @@ export async function eventsIn({ format, chunks }: OpenedText, options: OpenOpti
 export function inOrder(options: Omit<OpenOptions, 'format'>) {
   const { name, order, timer } = options;
   const stamps: Stamp[] = [];
-  const importOptions = { ...options, source: name, ...(order && { onStamp: (stamp: Stamp) => stamps.push(stamp) }) };
+  const ties = order === 'time' ? options.ties?.forPart() : options.ties;
+  const watch = order && { onStamp: (stamp: Stamp) => stamps.push(stamp) };
+  const importOptions = { ...options, source: name, ties, ...watch };
   const sorted = async (batches: OpenedHistory['batches']): Promise<OpenedHistory['batches']> => {
     if (order === undefined) return new Invocations().in(batches);
     const { reordered } = await import('../reorder.js');
-    return new Invocations().in(reordered(batches, stamps, order, name, timer));
+    return new Invocations().in(reordered(batches, stamps, order, name, timer, options.ties));
   };
   return { importOptions, sorted };
 }

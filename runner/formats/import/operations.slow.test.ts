@@ -177,7 +177,7 @@ describe('refusals', () => {
           'sequential',
         )
       ).code;
-    expect([await verdict(3), await verdict(2)]).toEqual([1, 254]);
+    expect([await verdict(3), await verdict(2), await verdict(1)]).toEqual([1, 1, 254]);
   });
 });
 

@@ -5,6 +5,7 @@ import { isRecord } from '../../../src/history/is-record.js';
 import { jsonOf } from '../../../src/history/json.js';
 import { shorten } from '../../../src/history/call-text.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
+import type { Ties } from '../../../src/history/ties.js';
 import { hasSendsOrPolls, READS, REFUSED_IF_FALSE } from '../broker-fields.js';
 import type { Clock } from '../clock.js';
 import { ARGUMENT_NAMES, FOUND, hasZone, NAMES, renamed, RESULT_NAMES, TIME_NAMES, type Fields } from '../fields.js';
@@ -84,13 +85,15 @@ export class Operations {
   readonly #source: string;
   readonly #isOperation: IsOperation;
   readonly #period: Period | undefined;
+  readonly #ties: Ties | undefined;
   readonly #parsed: Call[] = [];
   /** Porcupine's events of calls that have not returned, by their ID. */
   readonly #called = new Map<string, { readonly fields: Fields; readonly place: Place }>();
   /** Counts Porcupine's events, which have an order but no times. */
   #logicalTime = 0;
 
-  constructor({ source, isOperation = () => false, period, clock }: ImportOptions & { readonly clock: Clock }) {
+  constructor({ source, isOperation = () => false, period, clock, ties }: ImportOptions & { readonly clock: Clock }) {
+    this.#ties = ties;
     this.clock = clock;
     this.#period = period;
     this.#source = source;
@@ -131,7 +134,7 @@ export class Operations {
     for (const { fields, place } of this.#called.values()) this.add(fields, place);
     this.#assertAnswers();
     this.#notePeriod();
-    return this.calls.moments();
+    return this.calls.moments(this.#ties);
   }
 
   #notePeriod(): void {

@@ -1,0 +1,140 @@
+import { orderOf } from './order-of.js';
+import type { Tied, Ties } from './ties.js';
+
+/** The times and clients of whole operations, by row. */
+export interface CallColumns {
+  readonly start: Float64Array;
+  /** Infinity for a call that never returned. */
+  readonly end: Float64Array;
+  /** A number below `clients`, or a negative one if the client is unknown. */
+  readonly client: Int32Array;
+  readonly clients: number;
+}
+
+type TiedEvent = Tied & { readonly event: number };
+
+/** Puts the starts and ends of calls in order, as 2 * row and 2 * row + 1. A call that never returned has no end. */
+export function callOrder(calls: CallColumns, ties: Ties): Int32Array {
+  const { start, end } = calls;
+  const size = start.length;
+  const byStart = orderOf(start);
+  const byEnd = orderOf(end, byStart.slice());
+  const events = new Int32Array(2 * size);
+  let instants: Instants | undefined;
+  let count = 0;
+  let begun = 0;
+  for (let ended = 0; ended < size;) {
+    const time = end[byEnd[ended] as number] as number;
+    while (begun < size && (start[byStart[begun] as number] as number) < time)
+      events[count++] = 2 * (byStart[begun++] as number);
+    if (time === Infinity) break;
+    const firstStart = begun;
+    const firstEnd = ended;
+    while (begun < size && start[byStart[begun] as number] === time) begun++;
+    while (ended < size && end[byEnd[ended] as number] === time) ended++;
+    instants ??= begun > firstStart ? new Instants(calls, byStart, byEnd, ties) : undefined;
+    const tied = begun > firstStart ? instants?.ordered(time, firstStart, begun, firstEnd, ended) : undefined;
+    if (tied !== undefined) {
+      for (const { event } of tied) events[count++] = event;
+      continue;
+    }
+    for (let n = firstStart; n < begun; n++) events[count++] = 2 * (byStart[n] as number);
+    for (let n = firstEnd; n < ended; n++) events[count++] = 2 * (byEnd[n] as number) + 1;
+  }
+  return events.subarray(0, count);
+}
+
+/**
+ * Finds the order of a client's events at one time: it ends an earlier call, makes those that take no time, and begins
+ * a longer one. A call that never returned may have failed at once, so it counts among those that take no time.
+ */
+class Instants {
+  readonly #calls: CallColumns;
+  readonly #byStart: Int32Array;
+  readonly #byEnd: Int32Array;
+  readonly #ties: Ties;
+  /** By client, 1 if its calls overlap even where their times differ. They have no order then. */
+  readonly #isParallel: Uint8Array;
+  /** By client, when it last ended an earlier call, and when it last made one and two that took no time. */
+  readonly #endedAt: Float64Array;
+  readonly #briefAt: Float64Array;
+  readonly #twiceAt: Float64Array;
+
+  constructor(calls: CallColumns, byStart: Int32Array, byEnd: Int32Array, ties: Ties) {
+    this.#calls = calls;
+    this.#byStart = byStart;
+    this.#byEnd = byEnd;
+    this.#ties = ties;
+    this.#isParallel = parallelClients(calls, byStart);
+    this.#endedAt = new Float64Array(calls.clients).fill(NaN);
+    this.#briefAt = this.#endedAt.slice();
+    this.#twiceAt = this.#endedAt.slice();
+  }
+
+  /** Takes the ranges of the starts and ends at this time. Returns undefined if all starts come before all ends. */
+  ordered(time: number, firstStart: number, begun: number, firstEnd: number, ended: number): TiedEvent[] | undefined {
+    const { start } = this.#calls;
+    for (let n = firstEnd; n < ended; n++) this.#noteEnd(this.#byEnd[n] as number, time);
+    let hasHandover = false;
+    for (let n = firstStart; n < begun; n++) hasHandover ||= this.#stageOf(this.#byStart[n] as number, time) > 0;
+    if (!hasHandover) return undefined;
+
+    const events: TiedEvent[] = [];
+    const add = (row: number, isInvoke: boolean): void => {
+      const stage = start[row] === time ? this.#stageOf(row, time) : 0;
+      events.push({ client: this.#calls.client[row] as number, isInvoke, stage, event: 2 * row + Number(!isInvoke) });
+    };
+    const starts = this.#byStart.subarray(firstStart, begun);
+    const ends = this.#byEnd.subarray(firstEnd, ended);
+    for (const row of ends) if (start[row] !== time) add(row, false);
+    for (const row of starts) if (!this.#isLonger(row, time)) add(row, true);
+    for (const row of ends) if (start[row] === time) add(row, false);
+    for (const row of starts) if (this.#isLonger(row, time)) add(row, true);
+    return this.#ties.ordered(events);
+  }
+
+  #noteEnd(row: number, time: number): void {
+    const client = this.#calls.client[row] as number;
+    if (client < 0 || this.#isParallel[client] === 1) return;
+    if (this.#calls.start[row] !== time) {
+      this.#endedAt[client] = time;
+      return;
+    }
+    if (this.#briefAt[client] === time) {
+      this.#ties.addSimultaneous(this.#twiceAt[client] === time ? 1 : 2);
+      this.#twiceAt[client] = time;
+    }
+    this.#briefAt[client] = time;
+  }
+
+  /** For a call that starts at this time. */
+  #stageOf(row: number, time: number): number {
+    const client = this.#calls.client[row] as number;
+    if (client < 0) return 0;
+    return Number(this.#endedAt[client] === time) + Number(this.#briefAt[client] === time && this.#isLonger(row, time));
+  }
+
+  #isLonger(row: number, time: number): boolean {
+    const end = this.#calls.end[row] as number;
+    return end !== time && end !== Infinity;
+  }
+}
+
+function parallelClients({ start, end, client, clients }: CallColumns, byStart: Int32Array): Uint8Array {
+  const isParallel = new Uint8Array(clients);
+  const lastStart = new Float64Array(clients).fill(-Infinity);
+  const lastEnd = lastStart.slice();
+  for (let n = 0; n < byStart.length; n++) {
+    const row = byStart[n] as number;
+    const id = client[row] as number;
+    const from = start[row] as number;
+    const until = end[row] === Infinity ? from : (end[row] as number);
+    if (id < 0) continue;
+    // A call that takes no time may come before a longer one with the same start.
+    if (from < (lastEnd[id] as number) && (until > from || from > (lastStart[id] as number))) isParallel[id] = 1;
+    if (until <= (lastEnd[id] as number)) continue;
+    lastStart[id] = from;
+    lastEnd[id] = until;
+  }
+  return isParallel;
+}
