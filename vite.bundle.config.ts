@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { constants, copyFileSync, cpSync, globSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { defineConfig, normalizePath, type Plugin } from 'vite';
 import manifest from './package.json' with { type: 'json' };
@@ -51,6 +51,18 @@ function copyPythonProgram(folder: string): void {
     for (const name of modules) cpSync(join(folder, name), join(target, name));
   }
 }
+
+/** Copies the shell and Perl scripts to where the compiled and the bundled code look for them. */
+const scripts: Plugin = {
+  name: 'scripts',
+  writeBundle() {
+    for (const path of globSync('{clusters,systems}/**/*.{sh,pl}', { exclude: ['**/testing'] })) {
+      cpSync(path, join('dist', path));
+      // This fails if two scripts have the same name.
+      copyFileSync(path, join('dist/bundle', basename(path)), constants.COPYFILE_EXCL);
+    }
+  },
+};
 
 /**
  * Bundles the compiled code into a few files, which halves the start-up time of the command and of the bundled nodes.
@@ -147,7 +159,7 @@ function mayHaveSideEffects(id: string): boolean {
 
 export default defineConfig({
   logLevel: 'warn',
-  plugins: [publicApi, lightD3Node, pythonPrograms],
+  plugins: [publicApi, lightD3Node, pythonPrograms, scripts],
   build: {
     ssr: true,
     target: 'node26',

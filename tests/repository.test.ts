@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { PRODUCT_FOLDERS, ROOT, sourceFiles, testFiles } from './source-files.js';
 
-const FILES = sourceFiles().filter((name) => /\.(ts|[cm]?js|css|py|md|json|ya?ml)$|^\.ci\//.test(name));
+const FILES = sourceFiles().filter((name) => /\.(ts|[cm]?js|css|py|sh|pl|md|json|ya?ml)$|^\.ci\//.test(name));
 
 /**
  * The only files that may read a clock or draw random numbers. All others receive both as arguments, so that a seed

@@ -1,4 +1,5 @@
 /** Looks at the files of a running container. It only reads, and needs a shell there. */
+import { readFileSync } from 'node:fs';
 import { lastLine, type Kubectl } from '../kubectl.js';
 import type { Container, Pod } from '../objects.js';
 
@@ -29,47 +30,8 @@ export interface Question {
   readonly variables: readonly string[];
 }
 
-/** A pod's containers may share their processes, but not their root. The descriptors 1 and 2 carry only the log. */
-const OPEN_FILES = `
-for process in /proc/[0-9]*; do
-  [ "$process/root" -ef / ] || continue
-  files=
-  for file in "$process"/fd/[3-9] "$process"/fd/??*; do [ -f "$file" ] && files="$files $file"; done
-  [ -z "$files" ] || ls -ldn $files
-done
-true`;
-
-/** In a container, root cannot see the open files of another user, so it becomes that user as entry points do. */
-const SCRIPT = String.raw`
-exec 2> /dev/null
-resolve() (cd -P "$2" && printf '%s\t%s\t%s\n' "$1" "$2" "$PWD")
-folder() (
-  [ -n "$1" ] && cd -P "$1" && [ "$PWD" != / ] || exit 0
-  filled=
-  for entry in * .[!.]*; do
-    [ -e "$entry" ] && [ "$entry" != lost+found ] && filled=yes
-    [ -L "$entry" ] && resolve link "$PWD/$entry"
-  done
-  [ -n "$filled" ] && resolve folder "$PWD"
-  for copy in base/*/[0-9]*_init pg_tblspc/*/*/*/[0-9]*_init; do [ -f "$copy" ] && echo unlogged && break; done
-  timeout 5 find "$PWD" -mindepth 2 -maxdepth 4 -type l | while read -r link; do resolve link "$link"; done
-)
-open_files=$1
-shift
-while [ $# -gt 0 ]; do
-  case $1 in
-    mount) resolve mount "$2" ;;
-    folder) folder "$2" ;;
-    variable) folder "$(printenv "$2")" ;;
-  esac
-  shift 2
-done
-sh -c "$open_files"
-[ "$(id -u)" = 0 ] && for user in $(stat -c %u:%g /proc/[0-9]* | sort -u | grep -v ^0:); do
-  chroot --userspec="$user" / sh -c "$open_files" || gosu "$user" sh -c "$open_files" ||
-    su-exec "$user" sh -c "$open_files"
-done
-cat /proc/self/mountinfo`;
+const SCRIPT = new URL('./look.sh', import.meta.url);
+const OPEN_FILES = new URL('./open-files.sh', import.meta.url);
 
 const MOUNT_POINT = /^\d+ \d+ \d+:\d+ \S+ (\S+) /gm;
 /** The mode of a descriptor's link tells how the file was opened. */
@@ -95,7 +57,7 @@ function lookCommand({ volumeMounts = [] }: Container, question: Question): stri
     ...question.folders.map((folder) => ['folder', folder]),
     ...question.variables.map((variable) => ['variable', variable]),
   ];
-  return ['sh', '-c', SCRIPT, 'sh', OPEN_FILES, ...requests.flat()];
+  return ['sh', '-c', readFileSync(SCRIPT, 'utf8'), 'sh', readFileSync(OPEN_FILES, 'utf8'), ...requests.flat()];
 }
 
 function parseSight(output: string): Sight {

@@ -3,6 +3,7 @@
  * own PID namespace. And unlike a signal, a tracer cannot leave anything behind: the threads go on when it exits.
  */
 import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
 import { realClock, waitUntil } from '../../../src/index.js';
 import { spawn } from '../../../src/internal.js';
 import { familyOf, threadsOf } from './family.js';
@@ -11,32 +12,12 @@ import { SILENCE_MS } from './requests.js';
 const PTRACE: Readonly<Record<string, number>> = { x64: 101, arm64: 117 };
 const STOP_MS = 10_000;
 
-/**
- * Node.js cannot make system calls, but the Perl of every Debian can. Each line names threads to seize and interrupt.
- * The line `kill` asks the kernel to kill them when the tracer exits. It always exits with 0, because PostgreSQL takes
- * any other end of an orphan for a crash.
- */
-const TRACER = String.raw`
-my ($ptrace, $patience) = map { $_ + 0 } @ARGV;
-my ($SETOPTIONS, $SEIZE, $INTERRUPT, $EXITKILL) = (0x4200, 0x4206, 0x4207, 0x100000);
-my @seized;
-$SIG{ALRM} = sub { exit 0 };
-while (my $line = <STDIN>) {
-  alarm $patience;
-  if ($line eq "kill\n") {
-    syscall($ptrace, $SETOPTIONS, $_, 0, $EXITKILL) for @seized;
-    last;
-  }
-  for my $thread (map { $_ + 0 } split ' ', $line) {
-    next if syscall($ptrace, $SEIZE, $thread, 0, 0) < 0;
-    syscall($ptrace, $INTERRUPT, $thread, 0, 0);
-    push @seized, $thread;
-  }
-}`;
+/** Node.js cannot make system calls, but the Perl of every Debian can. */
+const TRACER = fileURLToPath(new URL('./tracer.pl', import.meta.url));
 
 /** A program whose threads have all stopped. */
 export class Hold implements AsyncDisposable {
-  readonly #tracer = spawn('perl', ['-e', TRACER, String(PTRACE[process.arch]), String(SILENCE_MS / 1000)]);
+  readonly #tracer = spawn('perl', [TRACER, String(PTRACE[process.arch]), String(SILENCE_MS / 1000)]);
   readonly #exited = once(this.#tracer, 'exit');
   readonly #renewal = setInterval(() => this.#tracer.stdin.write('\n'), SILENCE_MS / 10);
 

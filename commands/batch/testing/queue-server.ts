@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PROLOGUE } from '../../../systems/postgres/server.js';
+import { readScript } from '../../../systems/postgres/server.js';
 import { freePorts } from '../../../systems/shared/testing/free-ports.js';
 
 /** A URL has to escape some of its characters. `SECRET` is the part that is the same in every spelling. */
@@ -29,6 +29,8 @@ const redisLike = (program: string): Kind => ({
   crash: 'SIGKILL',
   url: (login) => `redis://${login}`,
 });
+
+const PROLOGUE = readScript('prologue');
 
 const KINDS = {
   Redis: redisLike('redis-server'),
