@@ -139,6 +139,34 @@ describe('the module', () => {
   });
 });
 
+describe('a draft for calls and responses in separate records', () => {
+  const textWith = (call: string, response: string, stored: string): string =>
+    lines(
+      ...[
+        { threadId: 7, action: call, data: { action: 'put', name: 'x', value: 'a' } },
+        { threadId: 7, action: response, data: { success: true, stored: 'a' } },
+        { threadId: 8, action: call, data: { action: 'get', name: 'x', value: '' } },
+        { threadId: 8, action: response, data: { success: true, stored } },
+      ].map((record, n) => JSON.stringify({ ...record, time: `2031-05-01 10:00:0${n}` })),
+    );
+
+  it.each([
+    ['InvokeCall', 'ResponseCall'],
+    ['OP_START', 'OP_END'],
+  ])('returns events for %s and %s', async (call, response) => {
+    const correct = textWith(call, response, 'a');
+    const map = saved(draftIn((await check(correct)).err).replace(/.*draft = true.*/, ''), 'mjs');
+    expect(await check(correct, '--map', map)).toMatchObject({ code: 0 });
+    expect(await check(textWith(call, response, ''), '--map', map)).toMatchObject({ code: 1 });
+  });
+
+  it('is an empty frame if it cannot tell which records are calls', async () => {
+    const draft = draftIn((await check(textWith('Ping', 'Pong', 'a'))).err);
+    expect(draft).toContain('threadId, action, data.action, data.name, data.value, time, data.success, data.stored');
+    expect(draft).not.toContain('record.');
+  });
+});
+
 describe('the statuses in a draft', () => {
   const HEADER = 'client,method,key,value,start,end,status,error';
   const reads = Array.from({ length: 1500 }, (_, n) => `2,GET,x,a,${20 + 2 * n},${21 + 2 * n},200,`);

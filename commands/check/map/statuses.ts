@@ -1,14 +1,21 @@
 /** The part of a draft that turns the status of a record into the outcome of its operation. */
 import { isError } from '../../../runner/formats/outcome.js';
 import { saysNothingThere } from '../../../runner/registry/misreadings.js';
-import { valueAt, type Path } from './paths.js';
+import { valueAt, wordsOf, type Path } from './paths.js';
 
 const SUCCEEDS = /^(ok|success|true|done|ret(urn)?|res(p|ponse)?|reply|end|finish|complete|committed|2\d\d( .*)?)$/i;
+const INVOKES = /^(inv(oke|oked|ocation)?|call|req(uest)?|start|begin)$/i;
+/** The words that add nothing in names such as `InvokeCall`, `CALL_END` and `op-start`. */
+const FILLERS = /\b(call|op|operation|rpc|client|method|event|message)\b/g;
 const FAILS = /^(fail|aborted)$/i;
 /** A field with more values than this holds messages, and no table can list those. */
 const MAX_STATUSES = 200;
 
-export const isSuccess = (text: string): boolean => SUCCEEDS.test(text);
+export const isSuccess = (text: string): boolean => SUCCEEDS.test(text) || SUCCEEDS.test(withoutFillers(text));
+/** Whether a record says with this value that it is an invocation. */
+export const isInvocation = (text: string): boolean => INVOKES.test(text) || INVOKES.test(withoutFillers(text));
+
+const withoutFillers = (text: string): string => wordsOf([text]).replace(FILLERS, '').trim();
 
 /** The different values of a field, in the order in which they first occur. */
 export async function statusesIn(records: AsyncIterable<unknown>, path: Path): Promise<readonly string[]> {
