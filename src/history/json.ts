@@ -73,15 +73,13 @@ function isPerhapsDeep(text: string): boolean {
 /** Like JSON.stringify, including its errors, but writes numbers exactly and returns "null" instead of undefined. */
 export function jsonOf(value: unknown): string {
   const text = JSON.stringify(value) ?? 'null';
-  return PERHAPS_INEXACT.test(text) ? exactJsonOf(value) : text;
+  return PERHAPS_INEXACT.test(text) ? JSON.stringify(value, withExactNumbers) : text;
 }
 
-function exactJsonOf(value: unknown): string {
-  if (value instanceof ExactNumber) return value.text;
-  if (value === null || typeof value !== 'object' || 'toJSON' in value) return JSON.stringify(value) ?? 'null';
-  if (Array.isArray(value)) return `[${value.map(exactJsonOf).join(',')}]`;
-  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
-  return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${exactJsonOf(field)}`).join(',')}}`;
+/** A replacer gets what `toJSON` has returned, so it looks at the field itself. */
+function withExactNumbers(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
+  const field = this[name];
+  return field instanceof ExactNumber ? JSON.rawJSON(field.text) : value;
 }
 
 /** What a `JsonStop` expects after a whole value. */
