@@ -98,9 +98,10 @@ function learn(file: PublicFile, used: readonly string[], list: PasswordList): P
 }
 
 function learnEnvFile(file: PublicFile, text: string, used: readonly string[], list: PasswordList): PublicFile {
-  for (const { key, value, isExpanded } of entriesIn(text)) list.addSetting(key, value, isExpanded);
+  const lines = text.replace(LONE_CARRIAGE_RETURN, '\n');
+  for (const { key, value, isExpanded } of entriesIn(lines)) list.addSetting(key, value, isExpanded);
   if (file.kind !== 'env') return file;
-  return { ...file, text: onlyUsed(text.replace(LONE_CARRIAGE_RETURN, '\n'), used) };
+  return { ...file, text: onlyUsed(lines, used) };
 }
 
 /** A file with a single secret gets the stand-in. One with several cannot be published. */

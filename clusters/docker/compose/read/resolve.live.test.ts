@@ -5,6 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { databaseHints } from '../../../../runner/registry/built-ins.js';
 import { copyOf } from '../copy/copy.js';
 import { findCompose, resolveProject } from './resolve.js';
+import { ENV_CASES } from './testing/env-cases.js';
 import { layoutOf } from '../choose/layout.js';
 
 const root = mkdtempSync(join(tmpdir(), 'faultline-compose-'));
@@ -54,6 +55,16 @@ const isMissing = await findCompose().then(
 );
 
 describe.skipIf(isMissing)(`resolveProject${isMissing ? ' (skipped: needs Docker Compose 2)' : ''}`, () => {
+  it('reads the sample env files as env-values.test.ts expects', async () => {
+    const services = Object.fromEntries(ENV_CASES.map((_, i) => [`s${i}`, { image: 'redis', env_file: `${i}.env` }]));
+    const envFiles = Object.fromEntries(ENV_CASES.map(([text], i) => [`${i}.env`, `${text}\n`]));
+    const folder = folderWith({ ...envFiles, 'compose.yaml': JSON.stringify({ services }) });
+    const { file } = await resolveProject(await findCompose(), [folder]);
+    // Compose prints each dollar sign twice.
+    const values = ENV_CASES.map((_, i) => file.services[`s${i}`]?.environment?.['A']?.replaceAll('$$', '$'));
+    expect(values).toEqual(ENV_CASES.map(([, value]) => value));
+  });
+
   it('applies .env and the override file, and its copy survives a second interpolation', async () => {
     const folder = folderWith({
       '.env': "SHOP_PASSWORD='a$b'",

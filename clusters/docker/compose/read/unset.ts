@@ -1,9 +1,9 @@
 import { andList, isSecretName } from '../../../../src/internal.js';
 import type { Environment } from '../../engine/address.js';
-import { entriesIn, QUOTE_IT, textOf, type Entry } from './env-file.js';
+import { entriesIn, QUOTE_IT, textOf, valuesIn, type Entry } from './env-file.js';
 import { shown } from './errors.js';
 import type { Blank } from './project.js';
-import { isPartOfPassword, valuesOf, type Inputs, type Variable } from './variables.js';
+import { isPartOfPassword, type Inputs, type Variable } from './variables.js';
 
 const SHOWN_NAMES = 6;
 const UNSET_WARNING = /The \\?"(\w+)\\?" variable is not set/g;
@@ -19,7 +19,8 @@ interface Place extends Pick<Entry, 'line' | 'key' | 'value' | 'isExpanded'> {
 /** The variables that leave a gap in a project. `warnings` is what Compose printed while it read the project. */
 export function blanksOf(inputs: Inputs, warnings: string, env: Environment): Blank[] {
   const unset = new Set([...warnings.matchAll(UNSET_WARNING)].map(([, name = '']) => name));
-  const values = valuesOf(inputs, env);
+  // If a value is empty only because of a variable in it, that variable is the gap.
+  const values: Environment = { ...Object.fromEntries(valuesIn(inputs.envFiles[0]?.path ?? '')), ...env };
   // Compose is silent about an empty value, which is what CI passes for a secret that does not exist.
   const isEmptySecret = ({ name, isSecret, hasDefault }: Variable): boolean => isSecret && !hasDefault && !values[name];
   const known = inputs.variables.filter((variable) => unset.has(variable.name) || isEmptySecret(variable));

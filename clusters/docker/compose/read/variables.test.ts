@@ -50,6 +50,14 @@ secrets: { login: { environment: E } }`,
   ]);
 });
 
+it('finds a password both as Compose reads it and as it is written', () => {
+  const found = inputs({
+    'compose.yaml': 'services: { db: { command: "run $A_PASS $B_PASS" } }',
+    '.env': 'A_PASS=pa#ssword\nPART=bat\nB_PASS="wom\\"${PART}"',
+  });
+  expect(passwordsOf(found, {})).toEqual(['pa#ssword', 'wom"bat', 'wom\\"${PART}']);
+});
+
 it('finds the passwords that are inserted anywhere, also in a file in UTF-16', () => {
   const yaml = '\uFEFFservices: { db: { command: "run $A_PASS ${B_PASS:-badger} ${C_PASS:-unused} $DB_URL $MODE" } }';
   const found = inputs({

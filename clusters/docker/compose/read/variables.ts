@@ -2,7 +2,8 @@ import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { isSecretName, secretsIn } from '../../../../src/internal.js';
 import type { Environment } from '../../engine/address.js';
-import { entriesIn, textOf } from './env-file.js';
+import { textOf, valuesIn } from './env-file.js';
+import { resolvedValuesIn } from './env-values.js';
 import { composeFiles } from './files.js';
 import type { Profiled } from './project.js';
 import { yaml } from './packages.js';
@@ -175,17 +176,21 @@ class InputReader {
 
 /** The values that Compose finds for a project's variables. */
 export function valuesOf({ envFiles }: Inputs, env: Environment): Environment {
-  const entries = entriesIn(textOf(envFiles[0]?.path ?? ''));
-  return { ...Object.fromEntries(entries.map(({ key, value }) => [key, value])), ...env };
+  return { ...Object.fromEntries(resolvedValuesIn(textOf(envFiles[0]?.path ?? ''), env)), ...env };
 }
 
 /** The passwords in a project's variables and their defaults. Nothing may mark them where they are inserted. */
 export function passwordsOf(inputs: Inputs, env: Environment): string[] {
   const values = valuesOf(inputs, env);
+  // An error of Compose may quote a value as it is written.
+  const written = valuesIn(inputs.envFiles[0]?.path ?? '');
   const defaults = inputs.files.flatMap((file) => [...textOf(file).matchAll(WITH_DEFAULT)]);
   return inputs.variables
     .filter(({ isSecret }) => isSecret)
-    .map(({ name }) => values[name] || (defaults.find((match) => match[1] === name)?.[2] ?? ''))
+    .flatMap(({ name }) => {
+      const value = values[name] || (defaults.find((match) => match[1] === name)?.[2] ?? '');
+      return [...new Set([value, (env[name] ?? written.get(name)) || value])];
+    })
     .flatMap((value) => (URL_SCHEME.test(value) ? secretsIn(value) : value));
 }
 

@@ -1,0 +1,20 @@
+/** Env files, each with the value that Compose gives to A. */
+export const ENV_CASES: readonly (readonly [text: string, value: string])[] = [
+  ['A=pa#ssword', 'pa#ssword'],
+  ['A=#word', '#word'],
+  ['A=pa # comment', 'pa'],
+  ['A=pa\t#ssword', 'pa\t#ssword'],
+  ['export A =  two words \r', 'two words'],
+  ['A: "a#b" # comment', 'a#b'],
+  ['A=`a b`', '`a b`'],
+  [String.raw`A=a\nb`, String.raw`a\nb`],
+  [String.raw`A="a\"b\\n\n\$c\q\0101"`, 'a"b\\n\n$c\\qA'],
+  [String.raw`A='a\'b\\$$c\n'`, String.raw`a'b\\$$c\n`],
+  ['A="two\n# lines"', 'two\n# lines'],
+  ['A=pa$$word', 'pa$word'],
+  ['A=pa$unset_word!', 'pa!'],
+  ['PART=b\nA="${PART}-$PART"', 'b-b'],
+  ['PART=\nA=${PART:-1}${PART-2}${PART+3}${PART:+4}', '13'],
+  ['PART=b\nA=${unset_word:-${PART}}c', 'bc'],
+  ['PART="b" A=c', 'c'],
+];
