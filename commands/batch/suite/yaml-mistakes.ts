@@ -29,25 +29,15 @@ const TOKEN_LENGTH = 20;
 
 const TOO_LARGE = `the suite has more than ${showCount(MAX_TOKENS)} keys, values and punctuation marks`;
 const SHARE_IT = 'Put what the entries share under defaults, or use a matrix.';
-const NOT_YAML = 'This is not valid YAML. Check the indentation, and look for unclosed quotes or brackets.';
+const NOT_YAML =
+  'This is not valid YAML. Look for wrong indentation, unclosed quotes or brackets, and Markdown fences.';
 const QUOTE_IT = 'If it is meant as text, put it in quotes.';
-const KNOWN_ERRORS: Readonly<Record<string, readonly [what: string, hint: string]>> = {
-  TAB_AS_INDENT: ['a tab is used for indentation', 'Indent with spaces.'],
-  MULTIPLE_DOCS: ['a second document begins here', 'A file holds one suite. Remove this line, or split the file.'],
-  TAG_RESOLVE_FAILED: ['a value begins with !, which YAML takes for a tag', QUOTE_IT],
-};
 
-const FENCE = /^[ \t]*(```|~~~)/m;
 const COMMENT = /(?<=^|[ \t])#.*/gm;
 /** A space outside ASCII, or one without width. */
 const SPACES = '[\\u00A0\\u2000-\\u200B\\u202F\\u2060\\u3000]';
 /** Such a space at the edge of a key or value. Within a value, it does no harm. */
 const ODD_SPACE = new RegExp(`(?<=^|[\\s:,[{-])${SPACES}|${SPACES}(?=$|[\\s:,#\\]}])`, 'm');
-const SPACE_NAMES: Readonly<Record<string, string>> = {
-  '\u00A0': 'a no-break space',
-  '\u202F': 'a no-break space',
-  '\u200B': 'a zero-width space',
-};
 
 /** Finds what would overflow the stack or fill the memory while the document is built. */
 export function excessIn(text: string): TextMistake | undefined {
@@ -64,18 +54,12 @@ export function excessIn(text: string): TextMistake | undefined {
   return undefined;
 }
 
-/** Finds what came along from a web page or a chat, and changes the meaning of the YAML. */
-export function pastingMistakeIn(text: string, document: Document): TextMistake | undefined {
-  const inert = withoutFreeText(text, document);
-  const fence = FENCE.exec(inert);
-  if (fence !== null) {
-    const hint = 'Remove the fences and any text outside them.';
-    return { offset: fence.index, what: `this line is a Markdown fence (${fence[0].trim()})`, hint };
-  }
-  const space = ODD_SPACE.exec(inert);
+/** Finds a space that came along from a web page or a chat. It is valid YAML, but changes the meaning. */
+export function oddSpaceIn(text: string, document: Document): TextMistake | undefined {
+  const space = ODD_SPACE.exec(withoutFreeText(text, document));
   if (space === null) return undefined;
   const code = `U+${space[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`;
-  const what = `${SPACE_NAMES[space[0]] ?? 'an unusual space'} (${code}) is used here, which YAML takes for a letter`;
+  const what = `an unusual space (${code}) is used here, which YAML takes for a letter`;
   return {
     offset: space.index,
     what,
@@ -105,8 +89,11 @@ export function textMistakeIn(document: Document): TextMistake | undefined {
 }
 
 function syntaxMistake({ code, message, pos }: YAMLError): TextMistake {
-  const [what, hint] = KNOWN_ERRORS[code] ?? [message, NOT_YAML];
-  return { offset: pos[0], what, hint };
+  const [offset] = pos;
+  // The parser's own message for this one is advice for programmers.
+  if (code === 'MULTIPLE_DOCS')
+    return { offset, what: 'a second document begins here', hint: 'Remove this line, or split the file.' };
+  return { offset, what: message, hint: code === 'TAG_RESOLVE_FAILED' ? QUOTE_IT : NOT_YAML };
 }
 
 /** Counts the values that aliases stand for without expanding them. The parser's own checks take quadratic time. */
