@@ -1,101 +1,121 @@
-import type { PieceEvents } from '../import/pieces.js';
-import { formatError, Places, type Place } from '../import/text-error.js';
-import type { SourceRecord } from './source-record.js';
+/** Reads the rows of a table (RFC 4180) as objects of strings. Spaces in a cell are part of its value. */
+import { CsvError, Parser } from 'csv-parse';
+import { formatError } from '../import/text-error.js';
+import { encodingError, MAX_EVENT_BYTES, MAX_EVENT_TEXT } from '../lines.js';
+import { MIN_COLUMNS, type Header } from './csv-header.js';
+import type { RecordBatches, SourceRecord } from './source-record.js';
 
-const SEPARATORS = [',', ';', '\t', '|'];
-/** A header may follow this many lines of titles and comments. */
-const MAX_TITLE_LINES = 10;
-const MIN_COLUMNS = 3;
-/** A name has letters, and none of the punctuation of a log line. */
-const COLUMN_NAME = /^\s*"?[#\s]*[\p{L}_][^"={}:]*"?\s*$/u;
+type Cells = readonly string[];
+
 const HINT = 'Put a field in double quotes if it holds a separator, and double the quotes within it.';
+const NOT_CLOSED = 'a quote in this row is not closed at the end of its field';
+/** The parser keeps quotes that do not enclose a whole field. Here they were meant to, and may have swallowed a row. */
+const MISQUOTED = /^ +".*" *$|^".*" +$|^".*\r?\n/;
 
-/** The line that names the columns of a table. */
-export interface Header {
-  readonly line: number;
-  readonly separator: string;
-}
-
-/** Finds the header at the beginning of a text. It must be the first line that has several fields. */
-export function headerIn(text: string): Header | undefined {
-  for (const [i, line] of text.split('\n', MAX_TITLE_LINES).entries()) {
-    const cellsBy = (separator: string): string[] => line.split(separator).filter((cell) => !/^[\s"]*$/.test(cell));
-    const separator = SEPARATORS.find((candidate) => cellsBy(candidate).length >= MIN_COLUMNS);
-    if (separator === undefined) continue;
-    return cellsBy(separator).every((cell) => COLUMN_NAME.test(cell)) ? { line: i + 1, separator } : undefined;
+/** Takes the chunks of `plainText`. The iteration throws usage errors. */
+export async function* csvRecords(chunks: AsyncIterable<Uint8Array>, source: string, header: Header): RecordBatches {
+  const table = new Table(source, header.line);
+  const parser = new Parser({
+    delimiter: [...header.delimiters],
+    record_delimiter: ['\n', '\r\n'],
+    max_record_size: MAX_EVENT_BYTES,
+    relax_column_count: true,
+    // Programs that only join their fields write cells such as: key "x" not found.
+    relax_quotes: true,
+  });
+  // The loops below throw the error.
+  parser.on('error', () => undefined);
+  let last = Buffer.alloc(0);
+  try {
+    for await (const chunk of chunks) {
+      // The parser keeps a part of the chunk, which the next one may overwrite.
+      last = Buffer.from(chunk);
+      parser.write(last);
+      if (parser.errored) throw parser.errored;
+      yield table.recordsOf(rowsIn(parser));
+    }
+    // For a character that was cut off, `plainText` ends with U+FFFD. Unlike a JSON object, the row would look whole.
+    if (last.toString() === '\uFFFD') throw encodingError(`${source}:${table.line}`);
+    parser.end();
+    for await (const cells of parser) yield table.recordsOf([cells as Cells]);
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error;
+    throw table.error(error.code === 'CSV_MAX_RECORD_SIZE' ? `this row is longer than ${MAX_EVENT_TEXT}` : NOT_CLOSED);
   }
-  return undefined;
 }
 
-/** Reads the rows of a table (RFC 4180) as objects of strings. Spaces around a field count only within quotes. */
-export class CsvRecords implements PieceEvents<SourceRecord> {
-  held = '';
-  begins: Required<Place> = { line: 1, column: 1 };
-  readonly isClosed = false;
+function* rowsIn(parser: Parser): Generator<Cells> {
+  for (let row: unknown = parser.read(); row !== null; row = parser.read()) yield row as Cells;
+}
+
+/** Names the cells of each row. It counts lines itself, because the parser would need half as long again for that. */
+class Table {
+  /** Where the current row begins. */
+  line = 1;
   readonly #source: string;
-  readonly #header: Header;
-  /** Its groups are a field in quotes, a field without, and what ends it. */
-  readonly #field: RegExp;
-  #names: readonly string[] | undefined;
+  readonly #headerLine: number;
+  /** The cells of the header, and the same without the blanks around them. */
+  #header: Cells = [];
+  #names: Cells | undefined;
 
-  constructor(source: string, header: Header) {
-    const ends = `${header.separator}\\n`;
+  constructor(source: string, headerLine: number) {
     this.#source = source;
-    this.#header = header;
-    this.#field = new RegExp(`(?: *"([^"]*(?:""[^"]*)*)"[ \\r]*|(?! *")([^${ends}]*))([${ends}])`, 'y');
+    this.#headerLine = headerLine;
   }
 
-  *feed(piece: string, last: boolean): Generator<SourceRecord> {
-    const text = this.held + piece + (last ? '\n' : '');
-    const places = new Places(text, this.begins);
-    let at = 0;
-    for (let row = this.#rowAt(text, at); row !== undefined; row = this.#rowAt(text, at)) {
-      const data = this.#recordOf(row.cells);
-      if (data !== undefined) yield { data, line: this.begins.line };
-      at = row.end;
-      this.begins = places.of(at);
+  *recordsOf(rows: Iterable<Cells>): Generator<SourceRecord> {
+    for (const cells of rows) {
+      const data = this.#recordOf(cells);
+      if (data !== undefined) yield { data, line: this.line };
+      this.line++;
+      for (const cell of cells) if (cell.includes('\n')) this.line += cell.split('\n').length - 1;
     }
-    this.held = text.slice(at);
-    if (last && this.held !== '') throw this.#error('a quote in this row is not closed at the end of its field');
   }
 
-  /** Returns undefined if the row is not complete. */
-  #rowAt(text: string, at: number): { readonly cells: readonly string[]; readonly end: number } | undefined {
-    const lineEnd = text.indexOf('\n', at);
-    if (lineEnd < 0) return undefined;
-    const line = text.slice(at, lineEnd);
-    if (!line.includes('"'))
-      return { cells: line.split(this.#header.separator).map((cell) => cell.trim()), end: lineEnd + 1 };
-    const cells: string[] = [];
-    this.#field.lastIndex = at;
-    for (let match = this.#field.exec(text); match !== null; match = this.#field.exec(text)) {
-      const [, quoted, bare = '', ending] = match;
-      cells.push(quoted?.replaceAll('""', '"') ?? bare.trim());
-      if (ending === '\n') return { cells, end: this.#field.lastIndex };
-    }
-    return undefined;
+  error(message: string, hint = HINT): Error {
+    return formatError(this.#source, { line: this.line }, message, hint);
   }
 
-  #recordOf(cells: readonly string[]): Record<string, string> | undefined {
-    if (this.begins.line < this.#header.line || cells.every((cell) => cell === '')) return undefined;
+  #recordOf(cells: Cells): Record<string, string> | undefined {
+    if (this.line < this.#headerLine || cells.every((cell) => cell.trim() === '')) return undefined;
     const names = (this.#names ??= this.#namesIn(cells));
     // Files that were joined repeat their header.
-    if (cells.every((cell, n) => cell === names[n])) return undefined;
+    if (cells.every((cell, n) => cell.trim() === names[n])) return undefined;
+    if (cells.some((cell) => cell.startsWith('"') || cell !== cell.trim())) this.#assertUnambiguous(cells, names);
     const isShort = cells.length <= names.findLastIndex(Boolean);
-    const isLong = cells.findLastIndex(Boolean) >= names.length;
-    if (isShort || isLong) throw this.#error(`the header has ${names.length} fields, but this row has ${cells.length}`);
+    const isLong = cells.findLastIndex((cell) => cell.trim() !== '') >= names.length;
+    if (isShort || isLong) throw this.error(`the header has ${names.length} fields, but this row has ${cells.length}`);
     const record: Record<string, string> = {};
     for (let n = 0; n < names.length; n++) record[names[n] as string] = cells[n] ?? '';
     return record;
   }
 
-  #namesIn(cells: readonly string[]): readonly string[] {
-    const repeated = cells.find((name, n) => name !== '' && cells.indexOf(name) < n);
-    if (repeated !== undefined) throw this.#error(`two columns are named ${repeated}`, 'Rename one of them.');
-    return cells;
+  #namesIn(cells: Cells): Cells {
+    const names = cells.map((cell) => cell.trim());
+    const repeated = names.find((name, n) => name !== '' && names.indexOf(name) < n);
+    if (repeated !== undefined) throw this.error(`two columns are named ${repeated}`, 'Rename one of them.');
+    this.#header = cells;
+    return names;
   }
 
-  #error(message: string, hint = HINT): Error {
-    return formatError(this.#source, { line: this.begins.line }, message, hint);
+  /** Refuses a row whose spaces or quotes may be either layout or data. */
+  #assertUnambiguous(cells: Cells, names: Cells): void {
+    const padded = cells.findIndex((cell, n) => names[n] !== '' && sharePadding(cell, this.#header[n] ?? ''));
+    if (padded >= 0)
+      throw this.error(
+        `the cell ${JSON.stringify(cells[padded])} may be padded with spaces, like its column ${names[padded]}`,
+        'Remove the padding from all rows. If the spaces belong to the values, remove them only from the header.',
+      );
+    if (cells.length >= MIN_COLUMNS && cells.slice(1).every((cell) => cell.startsWith(' ')))
+      throw this.error(
+        'this row has a space after each separator that the header does not have',
+        'Spaces in a cell are part of its value. Remove them, or put one after each separator of the header too.',
+      );
+    if (cells.some((cell) => MISQUOTED.test(cell)))
+      throw this.error(NOT_CLOSED, `${HINT} Put no space between its quotes and the separators.`);
   }
+}
+
+function sharePadding(cell: string, name: string): boolean {
+  return [/^\s/, /\s$/].some((blank) => blank.test(cell) && blank.test(name));
 }

@@ -5,7 +5,6 @@ import { isUsageError } from '../../../src/errors.js';
 import { ndjsonLine } from '../formats.js';
 import { openHistory, type OpenedHistory } from '../import/open-history.js';
 import type { PieceEvents } from '../import/pieces.js';
-import { CsvRecords } from './csv-records.js';
 import { JsonRecords } from './json-records.js';
 import { openMapped } from './open-mapped.js';
 import { parseRecord } from './parse-record.js';
@@ -67,11 +66,6 @@ describe.each<[string, () => PieceEvents<SourceRecord>, readonly object[]]>([
       { data: { a: '}' }, list: 'ops' },
       { data: [1], line: 2 },
     ],
-  ],
-  [
-    'a,b\r\n"1\n""",\r\n\r\n 2 ,"3,"',
-    () => new CsvRecords('h', { line: 1, separator: ',' }),
-    [{ data: { a: '1\n"', b: '' } }, { data: { a: '2', b: '3,' }, line: 5 }],
   ],
 ])('the text %j', (text, newReader, records) => {
   it('has the same records wherever its chunks end', () => {
