@@ -119,7 +119,9 @@ const BUNDLED = [
   // The programs on nodes have no node_modules.
   'zod',
   // Loading these from their own files would slow the start of a command or its report.
+  '@exodus/bytes',
   'commander',
+  'csv-parse',
   'd3-array',
   'd3-node',
   'd3-scale',
@@ -152,9 +154,9 @@ const CHUNKS = [
   { name: 'maps', test: /\/dist\/runner\/formats\/scan\/scan-maps\.js$/ },
 ];
 
-/** Of our modules and those of d3, only the entries do anything when they are loaded. Unused ones can be dropped. */
+/** Of our modules and those of d3 and @exodus, only the entries do anything when loaded. Unused ones are dropped. */
 function mayHaveSideEffects(id: string): boolean {
-  return !id.startsWith(normalizePath(join(import.meta.dirname, 'dist'))) && !/\/node_modules\/d3\b/.test(id);
+  return !id.startsWith(normalizePath(join(import.meta.dirname, 'dist'))) && !/\/node_modules\/(d3|@exodus)\b/.test(id);
 }
 
 export default defineConfig({

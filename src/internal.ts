@@ -80,6 +80,7 @@ export { PasswordList, STAND_IN } from './secrets/password-list.js';
 export { secretsIn } from './secrets/search.js';
 export { HIDDEN, redactor, type Program } from './secrets/passwords.js';
 export { namesSecretFile } from './secrets/variables.js';
+export { decodeLeniently } from './decode.js';
 export { MEBIBYTE, readTextFile } from './text-file.js';
 export * from './time/retry.js';
 export * from './time/timeout-factor.js';

@@ -26,29 +26,29 @@ it.each([
   ['CRLF converted twice', TEXT.replaceAll('\n', '\r\r\n')],
   ['CR', TEXT.replaceAll('\n', '\r')],
   ['UTF-16', utf16(`\uFEFF${TEXT.replaceAll('\n', '\r\n')}`)],
-  ['UTF-16 without a mark', utf16(TEXT)],
   ['big-endian UTF-16', utf16(`\uFEFF${TEXT}`).swap16()],
-  ['big-endian UTF-16 without a mark', utf16(TEXT).swap16()],
 ])('reads a file with %s', (_, bytes) => {
   expect(read(bytes)).toBe(TEXT);
 });
 
 it.each([
-  [':2: not UTF-8 text', latin1('a\r\nÅrhus')],
-  [':1: not UTF-8 text, but UTF-32', Buffer.from('fffe000061000000', 'hex')],
-  [':2: not UTF-16 text', utf16('\uFEFFa\nbc').subarray(0, -1)],
-  [':2: not text: the line contains NUL bytes', Buffer.concat([Buffer.from('one\n'), utf16('two\r\n')])],
-  [':1: not text', Buffer.alloc(64)],
-  [': this is a gzip file', gzipSync(TEXT)],
-  [': this is rich text', '{\\rtf1\\ansi name: a}'],
-])('refuses with "%s"', (message, bytes) => {
+  ['Latin-1', ':2: not UTF-8 text', latin1('a\r\nÅrhus')],
+  ['Latin-1 in a comment', ':2: not UTF-8 text', latin1('a: b\n# Århus')],
+  ['UTF-32', ':1: not UTF-8 text', Buffer.from('fffe000061000000', 'hex')],
+  ['UTF-16 that is cut off', ':2: not UTF-16LE text', utf16('\uFEFFa\nbc').subarray(0, -1)],
+  ['UTF-16 without a mark', ':1: not UTF-8 text', utf16('name: a')],
+  ['UTF-16 after UTF-8', ':2: not UTF-8 text', Buffer.concat([Buffer.from('one\n'), utf16('two\r\n')])],
+  ['zeros', ':1: not UTF-8 text', Buffer.alloc(64)],
+  ['gzip', ':1: not UTF-8 text', gzipSync(TEXT)],
+])('refuses %s', (_, message, bytes) => {
   expect(() => read(bytes)).toThrow(path + message);
 });
 
-it('lets another encoding pass only where it does no harm', () => {
-  expect(read(latin1('# Århus\na: "b" # Århus'), { lenient: 'comments' })).toContain('a: "b"');
-  for (const text of ['a: "b # Århus"', 'a: b#Århus', 'Århus # a'])
-    expect(() => read(latin1(text), { lenient: 'comments' })).toThrow(':1: not UTF-8');
+it('reads a replacement character that the file really holds', () => {
+  expect(read('a\uFFFD')).toBe('a\uFFFD');
+});
+
+it('replaces invalid bytes only in the file of another program', () => {
   expect(read(latin1('Århus'), { lenient: true })).toBe('\uFFFDrhus');
 });
 

@@ -1,6 +1,6 @@
 /** Reads the small files that people write and editors save, such as suites and lists of hosts. */
-import { isUtf8 } from 'node:buffer';
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
+import { decodeLeniently, decoderFor, NOT_UTF8_HINT } from './decode.js';
 import { FaultlineError, messageOf } from './errors.js';
 
 export const MEBIBYTE = 2 ** 20;
@@ -16,15 +16,13 @@ export interface TextFileOptions {
   readonly hint?: string;
   /** One mebibyte by default. */
   readonly maxBytes?: number;
-  /** Where bytes of another encoding do no harm: anywhere, or in comments that begin with `#`. */
-  readonly lenient?: true | 'comments';
+  /** For a file of another program, in which invalid bytes become U+FFFD instead of an error. */
+  readonly lenient?: boolean;
 }
 
 type Refuse = (what: string, hint?: string) => FaultlineError;
 
-const SAVE_AS_UTF8 = 'Save the file as UTF-8.';
-const LINE_END = /\r\r?\n|\r|\n/;
-const BEFORE_COMMENT = /^(?:[^"'#]|"[^"]*"|'[^']*')*(?=(?<!\S)#)/;
+const LINE_END = /\r\r?\n|\r|\n/g;
 
 /**
  * Returns the text of a file in UTF-8 or UTF-16, without byte order marks and with LF for every kind of line end.
@@ -41,74 +39,29 @@ function refuserFor(name: string, { label = '', code = 'bad-file', hint: usualHi
 
 /** Like `readTextFile`, for a file that has been downloaded. */
 export function decodeTextFile(bytes: Buffer, name: string, options: TextFileOptions = {}): string {
-  const { maxBytes = MAX_TEXT_BYTES, lenient } = options;
+  const { maxBytes = MAX_TEXT_BYTES, lenient = false } = options;
   const refuse = refuserFor(name, options);
-  const kind = nonTextKind(bytes);
-  if (kind !== undefined) throw refuse(`: this is ${kind}, not plain text`);
   if (bytes.length > maxBytes) throw refuse(`: the file is larger than the limit of ${maxBytes / MEBIBYTE} MiB`);
-  const encoding = encodingOf(bytes);
-  if (encoding === 'utf-32') throw refuse(':1: not UTF-8 text, but UTF-32', SAVE_AS_UTF8);
-  const lines = new TextDecoder(encoding).decode(bytes).split(LINE_END);
-  const check = (line: number, what: string, hint: string): void => {
-    if (line >= 0 && lenient !== true) throw refuse(`:${line + 1}: ${what}`, hint);
-  };
-  check(
-    lines.findIndex((line) => line.includes('\0')),
-    'not text: the line contains NUL bytes',
-    "The file is binary or damaged, or PowerShell's >> has appended UTF-16 to it. Create it again.",
-  );
-  if (encoding === 'utf-8') check(foreignLine(bytes, lenient === 'comments'), 'not UTF-8 text', SAVE_AS_UTF8);
-  else
-    check(
-      lines.findIndex((line) => line.includes('\uFFFD')),
-      'not UTF-16 text, although the file begins as UTF-16',
-      SAVE_AS_UTF8,
-    );
+  const text = lenient ? decodeLeniently(bytes) : strictText(bytes, refuse);
   // Concatenated files can have several byte order marks.
-  return lines.join('\n').replace(/^\uFEFF+/gm, '');
+  return text.replace(LINE_END, '\n').replace(/^\uFEFF+/gm, '');
 }
 
-/** How a file of each encoding starts, in hexadecimal. */
-const UTF_32 = /^(fffe0000|0000feff|..000000|000000..)/;
-const UTF_16LE = /^(fffe|..00..00)/;
-const UTF_16BE = /^(feff|00..00..)/;
-
-/** Recognizes an encoding by its byte order mark, or else by the zero bytes of a first character that is ASCII. */
-export function encodingOf(start: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32' {
-  const hex = Buffer.from(start.subarray(0, 4)).toString('hex');
-  if (hex === '00000000') return 'utf-8';
-  if (UTF_32.test(hex)) return 'utf-32';
-  if (UTF_16LE.test(hex)) return 'utf-16le';
-  if (UTF_16BE.test(hex)) return 'utf-16be';
-  return 'utf-8';
-}
-
-const SIGNATURES = [
-  ['1f8b', 'a gzip file'],
-  ['28b52ffd', 'a zstd file'],
-  ['504b0304', 'a zip archive or an office document'],
-  ['255044462d', 'a PDF file'],
-  ['7b5c727466', 'rich text (RTF)'],
-  ['89504e47', 'an image'],
-  ['ffd8ff', 'an image'],
-  ['7f454c46', 'a program'],
-] as const;
-
-/** Says what a file is, if its first bytes show that it is not plain text. */
-function nonTextKind(start: Uint8Array): string | undefined {
-  const hex = Buffer.from(start.subarray(0, 5)).toString('hex');
-  return SIGNATURES.find(([signature]) => hex.startsWith(signature))?.[1];
-}
-
-/** The index of the first line that is not UTF-8, or -1. */
-function foreignLine(bytes: Buffer, skipsComments: boolean): number {
-  if (isUtf8(bytes)) return -1;
-  const lines = bytes
-    .toString('latin1')
-    .replace(/^\xEF\xBB\xBF/, '')
-    .split(LINE_END);
-  const counted = (line: string): string => (skipsComments ? (BEFORE_COMMENT.exec(line)?.[0] ?? line) : line);
-  return lines.findIndex((line) => !isUtf8(Buffer.from(counted(line), 'latin1')));
+function strictText(bytes: Buffer, refuse: Refuse): string {
+  const decoder = decoderFor(bytes);
+  const refusal = (text: string, wrong: string, encoding: string): FaultlineError => {
+    const line = text.slice(0, text.indexOf(wrong)).split(LINE_END).length;
+    return refuse(`:${line}: not ${encoding} text`, NOT_UTF8_HINT);
+  };
+  let text: string;
+  try {
+    text = decoder.decode(bytes);
+  } catch {
+    throw refusal(decodeLeniently(bytes), '\uFFFD', decoder.encoding.toUpperCase());
+  }
+  // Text has no NUL. A tar archive, or UTF-16 without a byte order mark, may have no other invalid byte.
+  if (text.includes('\0')) throw refusal(text, '\0', 'UTF-8');
+  return text;
 }
 
 const PROBLEMS: Readonly<Record<string, string>> = {

@@ -129,7 +129,7 @@ describe('faultline convert', () => {
     ],
     ['broken.txt', '0 :invoke :read nil\noops\n', /broken\.txt:2:1: expected "process :type :name value"/],
     ['broken.log', 'INFO  jepsen.util - 0 :invoke :write [1 2\n', /broken\.log:1:38: not closed by "\]"/],
-    ['page.html', '<html>', /page\.html: the file is a web page/],
+    ['page.html', '<html>', /page\.html: unrecognized history format; the file begins with "<html>"/],
     [
       'unpaired.edn',
       '{:process 0, :type :ok, :f :read, :value 3}\n{:process 0, :type :invoke, :f :read}',

@@ -14,6 +14,7 @@ export interface ImportRule {
 }
 
 const DATA = [
+  'src/decode.ts',
   'src/errors.ts',
   'src/text.ts',
   'src/text-file.ts',
@@ -54,12 +55,13 @@ const LAYERS = [
 export const IMPORT_RULES: readonly ImportRule[] = [
   { from: 'src/errors.ts', to: [], pure: [] },
   { from: 'src/text.ts', to: [], pure: [] },
-  { from: 'src/text-file.ts', to: ['src/errors.ts'] },
+  { from: 'src/decode.ts', to: [] },
+  { from: 'src/text-file.ts', to: ['src/decode.ts', 'src/errors.ts'] },
   { from: 'src/line-kinds.ts', to: [], pure: [] },
   { from: 'src/log-tail.ts', to: ['src/text.ts', 'src/line-kinds.ts'], pure: [] },
   { from: 'src/history/', to: DATA },
   { from: 'src/random/', to: ['src/errors.ts'] },
-  { from: 'src/secrets/', to: ['src/history/'] },
+  { from: 'src/secrets/', to: ['src/decode.ts', 'src/history/'] },
   { from: 'src/time/', to: ['src/errors.ts'] },
   { from: 'src/fence/', to: [...DATA, 'src/control/'] },
   { from: 'src/generator/', to: ['src/history/', 'src/random/', 'src/errors.ts'] },

@@ -51,7 +51,7 @@ describe('the start of a command', () => {
     ['convert', ['convert', edn, '--to', 'ndjson'], []],
   ])('%s loads few files, and no cluster, nemesis or report', async (_, argv, more) => {
     const { files, modules, packages } = await loadedBy(argv);
-    expect(packages).toEqual(['commander', 'fastest-levenshtein', ...more]);
+    expect(packages).toEqual(['@exodus', 'commander', 'fastest-levenshtein', ...more]);
     expect(modules.filter((path) => /\.\.\/(clusters|nemeses|workloads|runner\/report)\//.test(path))).toEqual([]);
     expect(files.length).toBeLessThanOrEqual(24);
   });

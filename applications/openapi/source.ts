@@ -17,7 +17,6 @@ const FILE = {
   label: '--openapi ',
   code: 'bad-document',
   maxBytes: MAX_BYTES,
-  lenient: 'comments',
   hint: 'Name a JSON or YAML file of at most 32 MiB, a URL, or a path on the server, such as /openapi.json.',
 } as const;
 

@@ -210,7 +210,7 @@ export const SAMPLE_BYTES = 64 * 1024;
 const MIN_SAMPLE_CHARS = 256;
 
 function sampleOf(bytes: Buffer, name: string): Sample {
-  const text = bytes.toString().replace(/^\uFEFF/, '');
+  const text = bytes.toString();
   return { name, text, start: text.slice(afterBlanks(text, 0)) };
 }
 
@@ -227,11 +227,6 @@ export function detectFormat(bytes: Buffer, name: string): HistoryFormat {
   const detected = formatIn(bytes, name, true);
   if (detected !== undefined) return detected;
   const { text, start } = sampleOf(bytes, name);
-  if (start.slice(0, MIN_SAMPLE_CHARS).includes('\0'))
-    throw new FaultlineError('history-format', `${name}: the file holds binary data`, {
-      kind: 'usage',
-      hint: 'Pass a history as text, such as history.ndjson or history.edn.',
-    });
   const message = `${name}: unrecognized history format; the file begins with ${JSON.stringify(start.slice(0, 40))}`;
   throw new FaultlineError('history-format', message, {
     kind: 'usage',

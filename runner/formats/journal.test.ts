@@ -197,7 +197,7 @@ async function compiled(path: string): Promise<string> {
       emptyOutDir: false,
       rollupOptions: { output: { entryFileNames: 'journal.mjs', inlineDynamicImports: true } },
     },
-    ssr: { noExternal: ['zod'] },
+    ssr: { noExternal: true },
   });
   return join(folder, 'out', 'journal.mjs');
 }

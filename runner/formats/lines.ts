@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { NOT_UTF8_HINT } from '../../src/decode.js';
 import { FaultlineError, messageOf } from '../../src/errors.js';
 import { NEWLINE, RETURN } from './ascii.js';
 import { step, type ReadTimer } from './read-timer.js';
@@ -85,20 +86,16 @@ function characterBytes(firstByte: number): number {
   return firstByte < 0xf0 ? 3 : 4;
 }
 
-/** The error for a block of lines that is not UTF-8. `first` is the number of its first line. */
-export function encodingError(block: Buffer, first: number, file: string): FaultlineError {
-  let number = first;
-  let from = 0;
-  for (; ; number++) {
-    const end = block.indexOf(NEWLINE, from) + 1;
-    if (end === 0 || !isUtf8(block.subarray(from, end))) break;
-    from = end;
-  }
-  const isBinary = block.subarray(from, from + 1024).some((byte) => byte < 0x07);
-  const hint = isBinary
-    ? 'It holds binary data, or mixes encodings. A history is text in UTF-8 or UTF-16.'
-    : 'Save it as UTF-8. If it is in Windows-1252 or Latin-1: iconv -f WINDOWS-1252 -t UTF-8 FILE > NEW';
-  return new FaultlineError('history-encoding', `${file}:${number}: not UTF-8 text`, { kind: 'usage', hint });
+/** The index of the first line of a block that is not UTF-8. */
+export function firstInvalidLine(block: Buffer): number {
+  const lines = block.toString('latin1').split('\n');
+  return lines.findIndex((line) => !isUtf8(Buffer.from(line, 'latin1')));
+}
+
+/** `place` is the file, with the line if that is known. */
+export function encodingError(place: string, encoding = 'UTF-8'): FaultlineError {
+  const message = `${place}: not ${encoding} text`;
+  return new FaultlineError('history-encoding', message, { kind: 'usage', hint: NOT_UTF8_HINT });
 }
 
 export function longLineError(file: string, number: number): FaultlineError {

@@ -1,40 +1,19 @@
-/** The front end of all history readers: it turns a file, however it was saved, into UTF-8 with line feeds. */
+/** The front end of all history readers: it turns a file into valid UTF-8 with line feeds. */
 import { isUtf8 } from 'node:buffer';
-import { FaultlineError } from '../../src/errors.js';
-import { encodingOf } from '../../src/text-file.js';
+import { decodeLeniently, decoderFor, type Decoder } from '../../src/decode.js';
 import { NEWLINE, RETURN } from './ascii.js';
-import { encodingError, newlinesIn, wholeCharacters } from './lines.js';
+import { encodingError, firstInvalidLine, newlinesIn, wholeCharacters } from './lines.js';
 import type { ReadTimer } from './read-timer.js';
 
 type Chunks = AsyncIterable<Uint8Array>;
 
-/** Enough for every signature below. */
 const HEAD_BYTES = 512;
 const GZIP = '\x1f\x8b';
-const FRESSIAN_FILE = /\.fressian(\.gz)?$/;
-const UNPACK = 'Unpack it, and pass the history in it, such as history.ndjson or history.edn.';
-const JEPSEN = 'Pass history.edn or history.txt from the same folder.';
-const piped = (program: string): string => `Unpack it first, or pipe it: ${program} -dc FILE | faultline check - ...`;
-
-/** Files that people mistake for histories: their first bytes in hexadecimal, what they are, and the remedy. */
-const OTHER_FILES: readonly (readonly [start: RegExp, description: string, hint: string])[] = [
-  [/^504b0(304|506)/, 'a zip archive', UNPACK],
-  [/^.{514}7573746172(00|2020)/, 'a tar archive', UNPACK],
-  [/^377abcaf271c/, 'a 7z archive', UNPACK],
-  [/^526172211a07/, 'a RAR archive', UNPACK],
-  [/^(28b52ffd|5.2a4d18)/, 'compressed with zstd', piped('zstd')],
-  [/^fd377a585a00/, 'compressed with xz', piped('xz')],
-  [/^425a683.(314159|177245)/, 'compressed with bzip2', piped('bzip2')],
-  [/^04224d18/, 'compressed with lz4', piped('lz4')],
-  [/^1f8b/, 'compressed twice', piped('gzip')],
-  [/^4a455053454e00/, "in Jepsen's binary format", JEPSEN],
-];
-/** The same, by their first characters. */
-const OTHER_TEXTS: typeof OTHER_FILES = [
-  [/^\s*<(!doctype html|html|head|\?xml|!--)/i, 'a web page', 'Download the raw file, not the page that shows it.'],
-  [/^version https:\/\/git-lfs/, 'a Git LFS pointer', 'Fetch the history itself with `git lfs pull`.'],
-  [/^\{\\rtf/, 'rich text (RTF)', 'Save it as plain text.'],
-];
+/**
+ * Text has no NUL, but a tar archive or UTF-16 without a byte order mark may have no other invalid byte. Only the first
+ * line counts, because Clojure prints a NUL in a string as it is, and a power failure may leave zeros at the end.
+ */
+const NUL_IN_FIRST_LINE = /^\n*[^\n\0]*\0+[^\0]/;
 
 /** Knows the line in which the next chunk of a text begins, for the message about bytes that are not UTF-8. */
 export class LineCount {
@@ -69,10 +48,10 @@ export async function* plainText(
   const file = await peeked(source, HEAD_BYTES);
   const isPacked = file.head.toString('latin1', 0, 2) === GZIP;
   const { head, all } = isPacked ? await peeked(await gunzipped(file.all, name, timer), HEAD_BYTES) : file;
-  const other = otherFile(head, name);
-  if (other !== undefined) throw other;
-  const encoding = encodingOf(head);
-  yield* lineFed(encoding === 'utf-8' ? all : decoded(all, encoding, name), name, lines);
+  if (NUL_IN_FIRST_LINE.test(decodeLeniently(head.subarray(0, HEAD_BYTES)))) throw encodingError(`${name}:1`);
+  const decoder = decoderFor(head);
+  // The scanners read UTF-8 as bytes, so it is only validated.
+  yield* lineFed(decoder.encoding === 'utf-8' ? all : transcoded(all, decoder, name), name, lines);
 }
 
 /** Loads zlib only for a file that needs it. */
@@ -103,32 +82,12 @@ export async function peeked(source: Chunks, bytes: number): Promise<{ head: Buf
   return { head: Buffer.concat(first), all: all() };
 }
 
-function otherFile(head: Buffer, name: string): FaultlineError | undefined {
-  const start = head.subarray(0, HEAD_BYTES);
-  const hex = start.toString('hex');
-  const text = start.toString();
-  const refusal = (description: string, hint: string): FaultlineError =>
-    new FaultlineError('history-format', `${name}: the file is ${description}`, { kind: 'usage', hint });
-  const known = OTHER_FILES.find(([bytes]) => bytes.test(hex)) ?? OTHER_TEXTS.find(([words]) => words.test(text));
-  if (known !== undefined) {
-    const [, description, hint] = known;
-    return refusal(description, hint);
-  }
-  // Fressian has no signature.
-  if (FRESSIAN_FILE.test(name) && !isUtf8(wholeCharacters(start)))
-    return refusal("in Fressian, Jepsen's binary format", JEPSEN);
-  return encodingOf(head) === 'utf-32' ? refusal('UTF-32 text', 'Save it as UTF-8.') : undefined;
-}
-
-async function* decoded(chunks: Chunks, encoding: string, name: string): AsyncGenerator<Uint8Array> {
-  const decoder = new TextDecoder(encoding, { fatal: true });
+async function* transcoded(chunks: Chunks, decoder: Decoder, name: string): AsyncGenerator<Uint8Array> {
   const decode = (chunk?: Uint8Array): Buffer => {
     try {
       return Buffer.from(decoder.decode(chunk, { stream: chunk !== undefined }));
-    } catch (cause) {
-      const message = `${name}: the file begins as UTF-16 text, but is damaged or cut off`;
-      const hint = 'Copy or record it again, if possible as UTF-8.';
-      throw new FaultlineError('history-encoding', message, { kind: 'usage', cause, hint });
+    } catch {
+      throw encodingError(name, decoder.encoding.toUpperCase());
     }
   };
   for await (const chunk of chunks) yield decode(chunk);
@@ -146,7 +105,7 @@ async function* lineFed(chunks: Chunks, name: string, lines: LineCount): AsyncGe
     const cut = bytes.at(-1) === RETURN ? bytes.subarray(0, -1) : wholeCharacters(bytes);
     rest = Buffer.from(bytes.subarray(cut.length));
     const whole = withoutLoneReturns(cut);
-    if (!isUtf8(whole)) throw encodingError(whole, lines.next, name);
+    if (!isUtf8(whole)) throw encodingError(`${name}:${lines.next + firstInvalidLine(whole)}`);
     lines.add(whole);
     const hasByteOrderMark = isFirst && whole.toString('hex', 0, 3) === 'efbbbf';
     isFirst &&= whole.length === 0;

@@ -1,5 +1,4 @@
 /** What the keys and values of the object-store workloads mean to their load, their checker and the S3 client. */
-import { MEBIBYTE } from '../text-file.js';
 import type { Key } from './op.js';
 
 /** The parts of the load, each with the promise that it tests. A key begins with its part, as in `overwrite/k3`. */
@@ -30,6 +29,7 @@ export interface ObjectShape {
   readonly partBytes?: number;
 }
 
+const MEBIBYTE = 2 ** 20;
 /** The least size that S3 allows for a part that is not the last. */
 const PART_BYTES = 5 * MEBIBYTE;
 export const LARGEST_OBJECT_BYTES = PART_BYTES + 1000;

@@ -83,7 +83,7 @@ const NOT_A_HOST = /[\s;"'“”‘’\p{C}]|^-|^\[[^:]*(?::\w+)?\]$/u;
 
 function linesOf(path: string, source: string): readonly { readonly host: string; readonly at: string }[] {
   const hint = 'Write one host per line, as host, user@host or user@host:port. A comment begins with #.';
-  const text = readTextFile(path, { label: `${source}: `, code: 'bad-option', hint, lenient: 'comments' });
+  const text = readTextFile(path, { label: `${source}: `, code: 'bad-option', hint });
   return text.split('\n').flatMap((line, i) =>
     list(line.replace(/#.*/, '')).map((host) => {
       const at = `${source}: ${path}:${i + 1}`;

@@ -1,5 +1,6 @@
 /** The secrets in variables that `secretsOf` misses, because they are no passwords or stand in a file. */
 import { readFileSync, statSync } from 'node:fs';
+import { decodeLeniently } from '../decode.js';
 import { loginsInSetting } from './addresses.js';
 import { isSecretField } from './fields.js';
 import { isSecretName } from './names.js';
@@ -35,7 +36,7 @@ export function namesSecretFile(name: string): boolean {
 export function secretInFile(path: string): string {
   try {
     const stats = statSync(path);
-    return stats.isFile() && stats.size <= MAX_FILE_BYTES ? readFileSync(path, 'utf8') : '';
+    return stats.isFile() && stats.size <= MAX_FILE_BYTES ? decodeLeniently(readFileSync(path)) : '';
   } catch {
     return '';
   }

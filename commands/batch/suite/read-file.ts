@@ -5,7 +5,7 @@ import { MEBIBYTE, readTextFile, type TextFileOptions } from '../../../src/text-
 import { importModule } from '../../../runner/registry/import-module.js';
 import { lineAt, parseJsonFile } from '../../../runner/shared/json-file.js';
 import { clip } from '../../../runner/shared/text.js';
-import { excessIn, pastingMistakeIn, textMistakeIn, type TextMistake } from './yaml-mistakes.js';
+import { excessIn, oddSpaceIn, textMistakeIn, type TextMistake } from './yaml-mistakes.js';
 
 /** The contents of a suite file before validation. */
 export interface SuiteSource {
@@ -25,7 +25,7 @@ const MODULES = ['.js', '.mjs', '.ts', '.mts', '.cts'];
 export async function readSuiteFile(file: string): Promise<SuiteSource> {
   return MODULES.includes(extname(file))
     ? { file, value: await defaultExport(file), line: () => undefined }
-    : fromText(file, textOf(file, { lenient: 'comments' }));
+    : fromText(file, textOf(file));
 }
 
 /** JSON is valid YAML, and parsing it as YAML provides line numbers. */
@@ -37,7 +37,7 @@ function fromText(file: string, text: string): SuiteSource {
   refuse(excessIn(text));
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, merge: true, prettyErrors: false, uniqueKeys: false });
-  refuse(pastingMistakeIn(text, document));
+  refuse(oddSpaceIn(text, document));
   // YAML would read a JavaScript-style comment as part of the next key.
   if (extname(file).toLowerCase() === '.json' && (document.errors.length > 0 || UNQUOTED_MISTAKE.test(unquoted(text))))
     parseJsonFile(file, text, 'bad-suite', 'Fix the JSON syntax at that line.');
@@ -68,13 +68,13 @@ function lineOf(document: Document, lines: LineCounter, path: readonly PropertyK
   return start === undefined ? undefined : lines.linePos(start).line;
 }
 
-function textOf(file: string, options: TextFileOptions): string {
+function textOf(file: string, options: TextFileOptions = {}): string {
   const hint = 'Pass the path of a suite file; faultline init writes one. To name the folder in results/, use --name.';
   return readTextFile(file, { label: '--suite ', code: 'bad-suite', hint, ...options });
 }
 
 async function defaultExport(file: string): Promise<unknown> {
-  textOf(file, { lenient: true, maxBytes: 64 * MEBIBYTE });
+  textOf(file, { maxBytes: 64 * MEBIBYTE });
   let module: { readonly default?: unknown };
   try {
     module = await importModule(resolve(file));

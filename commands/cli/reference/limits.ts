@@ -81,8 +81,8 @@ function applicationBlocks(): Blocks {
 function suiteBlocks(): Blocks {
   return [
     '## Suites and other files',
-    'Suites, `faultline.json`, lists of hosts and password files must be UTF-8 or UTF-16, and at most ' +
-      `${showSize(MAX_TEXT_BYTES)}. A pipe, as in \`--suite <(./generate)\`, must end within ` +
+    'Suites, `faultline.json`, lists of hosts and password files must be UTF-8, or UTF-16 with a byte order mark, ' +
+      `and at most ${showSize(MAX_TEXT_BYTES)}. A pipe, as in \`--suite <(./generate)\`, must end within ` +
       `${formatDuration(PIPE_WAIT_MS)}.`,
     limits({
       'Keys, values and punctuation marks in a suite, with its aliases expanded': showCount(yaml.MAX_TOKENS),

@@ -20,7 +20,7 @@ export class Reference {
 export function readPipelineFile(path: string): Mapping {
   const lineCounter = new LineCounter();
   const options = { lineCounter, uniqueKeys: false, prettyErrors: false };
-  const documents = parseAllDocuments(readTextFile(path, { hint: HINT, lenient: 'comments' }), options);
+  const documents = parseAllDocuments(readTextFile(path, { hint: HINT }), options);
   const [error] = documents.flatMap(({ errors }) => errors);
   if (error !== undefined)
     throw usageError(`${path}:${lineCounter.linePos(error.pos[0]).line}: ${error.message}`, HINT);

@@ -83,7 +83,8 @@ export async function fuzz(format: HistoryFormat, runs: number): Promise<void> {
   let accepted = 0;
   for (let n = 0; n < runs; n++) {
     const sample = random.pick(SAMPLES[format]);
-    const whole = n % 20 === 0 ? gzipSync(sample) : Buffer.from(sample, n % 20 === 1 ? 'utf16le' : 'utf8');
+    const plain = n % 20 === 1 ? Buffer.from(`\uFEFF${sample}`, 'utf16le') : Buffer.from(sample);
+    const whole = n % 20 === 0 ? gzipSync(sample) : plain;
     const bytes = damaged(whole, random);
     const shown = JSON.stringify(bytes.toString('latin1'));
     const outcome = await outcomeOf(parsedTable(bytes));

@@ -1,12 +1,14 @@
 import { readFileSync, statSync } from 'node:fs';
-import { isSecretName } from '../../../../src/internal.js';
+import { decodeLeniently, isSecretName } from '../../../../src/internal.js';
 
 /** A setting of `.env` or an `env_file`. */
 export interface Entry {
   readonly line: number;
   /** Empty if the line does not begin with a name. */
   readonly key: string;
+  /** As it is written, without its quotes. */
   readonly value: string;
+  readonly quote?: string | undefined;
   /** Whether Compose replaces the variables in the value. */
   readonly isExpanded: boolean;
   /** Why Compose cannot read it, and the remedy. Neither quotes the value. */
@@ -14,13 +16,16 @@ export interface Entry {
 }
 
 const QUOTED = String.raw`"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'`;
-/** Captures the key, the quoted value and the rest of the line, or else a line that is no setting. */
+const KEY = String.raw`[\w.[\]-]+`;
+/** Another setting may follow a quoted value in the same line. Only a line feed ends a line. */
+const REST = String.raw`(?:(?<=["'])(?=[ \t]+${KEY}=)|([^\n]*))`;
+/** Matches a comment, or captures the key, the quoted value and the rest of the line, or a line that is no setting. */
 const ENTRY = new RegExp(
-  String.raw`^[ \t]*(?:(?:export[ \t]+)?([\w.[\]-]+)[ \t]*[=:](?:[ \t]*(${QUOTED}))?(.*)|([^#\s].*))`,
-  'gm',
+  String.raw`#[^\n]*|(?:export[ \t]+)?(${KEY})[ \t]*[=:](?:[ \t]*(${QUOTED}))?${REST}|(\S[^\n]*)`,
+  'g',
 );
-/** A `#` right after the `=` belongs to the value. */
-const COMMENT = /\s#.*/;
+/** A `#` belongs to the value if it comes first, or follows anything but a space. */
+const COMMENT = / #.*/s;
 const BLANK_OR_COMMENT = /^\s*(#|$)/;
 /** A `${` that is not followed by a name and a closing brace. */
 const BROKEN_VARIABLE = /\$\{(?![A-Za-z_]\w*(\}|:?[-+?].*\}))/;
@@ -36,8 +41,7 @@ export function textOf(path: string): string {
   try {
     // Reading a pipe would take its text away from Compose.
     if (!statSync(path).isFile()) return '';
-    const bytes = readFileSync(path);
-    return new TextDecoder({ fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)]).decode(bytes);
+    return decodeLeniently(readFileSync(path));
   } catch {
     return '';
   }
@@ -46,13 +50,16 @@ export function textOf(path: string): string {
 export function entriesIn(text: string): Entry[] {
   let line = 1;
   let counted = 0;
-  return [...text.matchAll(ENTRY)].map(({ 1: key, 2: quoted, 3: rest = '', 4: other = '', index }) => {
+  const matches = [...text.matchAll(ENTRY)].filter(([match]) => !match.startsWith('#'));
+  return matches.map(({ 1: key, 2: quoted, 3: rest = '', 4: other = '', index }) => {
     line += text.slice(counted, index).split('\n').length - 1;
     counted = index;
-    if (key === undefined) return { line, key: '', value: other, isExpanded: false, mistake: strayLine(other) };
-    const value = quoted?.slice(1, -1) ?? rest.replace(COMMENT, '').trim();
-    const isExpanded = quoted?.startsWith("'") !== true;
-    return { line, key, value, isExpanded, mistake: mistakeIn(key, quoted, rest, isExpanded ? value : '') };
+    if (key === undefined)
+      return { line, key: '', value: other.trimEnd(), isExpanded: false, mistake: strayLine(other) };
+    const value = quoted?.slice(1, -1) ?? rest.trimStart().replace(COMMENT, '').trimEnd();
+    const quote = quoted?.[0];
+    const isExpanded = quote !== "'";
+    return { line, key, value, quote, isExpanded, mistake: mistakeIn(key, quoted, rest, isExpanded ? value : '') };
   });
 }
 
@@ -76,7 +83,7 @@ function strayLine(text: string): Entry['mistake'] {
   return [`${what} does not have the form NAME=value`, 'Keep each setting on one line, and begin comments with #.'];
 }
 
-/** The values that an env file sets, by name. Empty if the file cannot be read. */
+/** The values that an env file sets, by name and as they are written. Empty if the file cannot be read. */
 export function valuesIn(path: string): ReadonlyMap<string, string> {
   const settings = entriesIn(textOf(path)).filter(({ key }) => key !== '');
   return new Map(settings.map(({ key, value }) => [key, value]));
