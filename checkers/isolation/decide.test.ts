@@ -3,7 +3,9 @@ import { budgetOf } from '../shared/budget.js';
 import { decideIsolation } from './decide.js';
 import type { Decision } from './decision.js';
 import { isolationResult } from './result.js';
-import { LIMITS, transactionsIn } from './testing/checked.js';
+import { bruteForce } from './testing/brute-force.js';
+import { checked, LIMITS, transactionsIn } from './testing/checked.js';
+import type { Event, Step } from './testing/steps.js';
 import { storeHistory } from './testing/store.js';
 
 const untimed = (transactions: number) => {
@@ -28,5 +30,34 @@ describe('the levels besides the promised one', () => {
       true,
       expect.stringMatching(/^\d+ other levels left undecided$/),
     ]);
+  });
+});
+
+describe('a transaction of unknown outcome whose append was read', () => {
+  const twice: readonly Step[] = [
+    ['append', 'x', 10],
+    ['append', 'x', 11],
+  ];
+  const sampleOf = (list: readonly number[], type: 'info' | 'ok') => {
+    const reader = (seen: readonly number[] | null): readonly Step[] => [
+      ['append', 'x', 20],
+      ['r', 'x', seen],
+    ];
+    const events: readonly Event[] = [
+      { process: 0, type: 'invoke', value: twice },
+      { process: 1, type: 'invoke', value: reader(null) },
+      { process: 1, type: 'ok', value: reader(list) },
+      { process: 0, type, value: twice },
+    ];
+    return { events, hasLists: true };
+  };
+
+  it.each([[[10, 20]], [[11, 20]]])('may have aborted at read uncommitted, if the read returned %j', (list) => {
+    const sample = sampleOf(list, 'info');
+    for (const promise of ['read-uncommitted', 'strong-read-uncommitted', 'read-committed'] as const) {
+      const { levels } = checked(sample, promise, bruteForce(sample));
+      expect(levels).toMatchObject({ 'read-uncommitted': true, 'read-committed': false });
+    }
+    expect(checked(sampleOf(list, 'ok'), 'read-uncommitted').levels['read-uncommitted']).toBe(false);
   });
 });

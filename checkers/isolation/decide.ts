@@ -1,4 +1,4 @@
-import type { Verdict } from '../../src/index.js';
+import { OUTCOME, type Verdict } from '../../src/index.js';
 import { ifTimeAllows } from '../../src/internal.js';
 import { atMost, expired, limitHit, remainingMs, type Budget, type Limit } from '../shared/budget.js';
 import { chainsOf, linkUpdates, type Chains } from './chains.js';
@@ -14,7 +14,7 @@ import { searchOrders, type Limiter } from './orders.js';
 import { namedByPredicate } from './queries.js';
 import { observe } from './reads.js';
 import { rulesFor, type Rules } from './rules.js';
-import { indexSteps, type QueriedTransactions } from './steps.js';
+import { indexSteps, type QueriedTransactions, type Steps } from './steps.js';
 import { Tally } from './tally.js';
 
 const STRONGEST: readonly IsolationLevel[] = ['strict-serializable', 'strong-snapshot-isolation'];
@@ -24,6 +24,8 @@ const STRONGEST_WITHOUT_TIME: readonly IsolationLevel[] = [
 ];
 /** The levels that are judged early, because each verdict on them settles many others for a typical database. */
 const TELLING: readonly IsolationLevel[] = ['update-serializable', 'snapshot-isolation', 'read-atomic', 'serializable'];
+/** The levels that let a transaction read what another has not committed. */
+const UNCOMMITTED = ISOLATION_LEVELS.filter((level) => !implies(level, 'read-committed'));
 /** In a longer history, a level other than the promised one is first tried on the beginning, where it often fails. */
 const LONG = 20_000;
 /** The cycles that a search collects at the promised level. Weaker ones need fewer, and the rest only a verdict. */
@@ -62,9 +64,24 @@ export function decideIsolation(
 ): Decision | RepeatedValue {
   const steps = indexSteps(transactions);
   if ('repeated' in steps) return steps;
-  const tally = new Tally(steps, promise);
-  const judge = new Judge(observe(steps, tally), tally, promise, budget, onlyPromise ? Infinity : effort);
-  return judge.decide(onlyPromise ? [] : otherLevels(promise, transactions.hasTime));
+  const decide = (history: Steps, level: IsolationLevel, others: readonly IsolationLevel[]): Decision => {
+    const tally = new Tally(history, level);
+    return new Judge(observe(history, tally), tally, level, budget, onlyPromise ? Infinity : effort).decide(others);
+  };
+  const others = onlyPromise ? [] : otherLevels(promise, transactions.hasTime);
+  const decision = decide(steps, promise, others);
+
+  const refuted = UNCOMMITTED.filter((level) => decision.levels[level] === false);
+  if (decision.coverage.unknownButSeen === 0 || refuted.length === 0) return decision;
+  // At these levels, a read does not show that its writer committed. A transaction that aborted constrains nothing.
+  const aborted = { ...steps, outcome: steps.outcome.map((one) => (one === OUTCOME.info ? OUTCOME.fail : one)) };
+  const isPromised = refuted.includes(promise);
+  const lowest = isPromised ? promise : 'read-uncommitted';
+  const rest = others.filter((level) => level !== lowest && refuted.includes(level));
+  const lenient = isPromised ? decide(aborted, lowest, rest) : ifTimeAllows(() => decide(aborted, lowest, rest));
+  const verdicts = refuted.map((level) => [level, lenient?.levels[level] ?? 'unknown'] as const);
+  const levels = { ...decision.levels, ...Object.fromEntries(verdicts) };
+  return isPromised && lenient ? { ...lenient, levels, coverage: decision.coverage } : { ...decision, levels };
 }
 
 /** The order in which the other levels are judged. Strong ones go first: they leave the fewest orders open. */

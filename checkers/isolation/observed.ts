@@ -9,7 +9,7 @@ const MAX_UPDATES = 1000;
  * initial state of key k, numbered `steps + k`.
  */
 export interface Observed extends Steps {
-  /** For each row: 1 if it completed as `ok`, or if one of its writes was read. */
+  /** For each row: 1 if it completed as `ok`, or if one of its writes was read and it did not fail. */
   readonly committed: Uint8Array;
   /** For each read, the state that it found. NONE for a write, and for a read that is unknown or wrong by itself. */
   readonly source: Int32Array;

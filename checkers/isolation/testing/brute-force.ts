@@ -51,8 +51,24 @@ export const UNCOMMITTED = ISOLATION_LEVELS.filter((level) => level.endsWith('re
 const setOf = <T>(items: readonly T[], bits: (item: T) => number): number =>
   items.reduce((set, item) => set | bits(item), 0);
 
+/** A level holds if it does for some outcomes of the transactions in doubt. */
 export function bruteForce({ events, hasLists }: Sample): Verdicts {
   const txns = txnsOf(events);
+  const verdicts = { ...withOutcomes(txns, hasLists) };
+  const inDoubt = txns.filter(({ outcome }) => outcome === 'info');
+  // At the other levels, a writer that was read cannot have aborted.
+  const isOpen = (): boolean => UNCOMMITTED.some((level) => verdicts[level] === false);
+  for (let aborted = 1; aborted < 1 << inDoubt.length && isOpen(); aborted++) {
+    const isAborted = (txn: Txn): boolean => inDoubt.includes(txn) && (aborted & (1 << inDoubt.indexOf(txn))) !== 0;
+    const world = txns.map((txn): Txn => (isAborted(txn) ? { ...txn, outcome: 'fail' } : txn));
+    const others = withOutcomes(world, hasLists, UNCOMMITTED);
+    for (const level of UNCOMMITTED) if (others[level] === true) verdicts[level] = true;
+  }
+  return verdicts;
+}
+
+/** Decides `levels` if every transaction in doubt whose write was read has committed. */
+function withOutcomes(txns: readonly Txn[], hasLists: boolean, levels = ISOLATION_LEVELS): Verdicts {
   const verdicts = (kept: ReadonlySet<IsolationLevel>): Verdicts =>
     Object.fromEntries(ISOLATION_LEVELS.map((level) => [level, kept.has(level)])) as Verdicts;
   const none = verdicts(new Set());
@@ -128,7 +144,7 @@ export function bruteForce({ events, hasLists }: Sample): Verdicts {
       extend([...order, placed], left, readsCount);
     }
   }
-  if (!hasDirtyRead) extend([], ISOLATION_LEVELS, true);
+  if (!hasDirtyRead) extend([], levels, true);
   extend([], UNCOMMITTED, false);
   return verdicts(kept);
 }

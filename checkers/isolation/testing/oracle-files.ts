@@ -1,7 +1,7 @@
 /** The small histories of ../shared/data/oracle with their verdicts. */
 import { recorded } from '../../testing/corpora.js';
 import type { IsolationLevel } from '../levels.js';
-import type { Event, Sample } from './steps.js';
+import { txnsOf, type Event, type Sample } from './steps.js';
 
 export interface OracleCase extends Sample {
   /** Levels that the definitions leave open are missing. */
@@ -38,6 +38,9 @@ export function oracleCases(file: string): readonly OracleCase[] {
   return recordsOf<Row>(`oracle/${file}`).map((row) => {
     const fields = Object.entries(FIELDS).filter(([field]) => typeof row[field] === 'boolean');
     const allowed = row.allowed ?? Object.fromEntries(fields.map(([field, level]) => [level, row[field]]));
-    return { events: row.history, hasLists: !file.includes('registers'), allowed };
+    const { 'read-uncommitted': uncommitted, ...others } = allowed as OracleCase['allowed'];
+    // The files take a transaction in doubt for committed once it is read, which read uncommitted does not allow.
+    const isOpen = uncommitted === false && txnsOf(row.history).some(({ outcome }) => outcome === 'info');
+    return { events: row.history, hasLists: !file.includes('registers'), allowed: isOpen ? others : allowed };
   });
 }

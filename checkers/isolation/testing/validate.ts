@@ -106,7 +106,11 @@ function checkNamedCycle(
   if (isInferred && kind === 'dependency-cycle' && code === undefined) return;
   demand(kind in FITS && FITS[kind](cycle), `${cycle.shape} is ${kind}`);
   demand(codesOf(kind, cycle).includes(code), `the code of ${cycle.shape} is ${code}`);
-  const kept = ISOLATION_LEVELS.find((level) => !isMinor(level) && levels[level] === true && forbids(level, cycle));
+  const needsCommit = violation.cycle.some(({ from }) => facts.txns[from]?.outcome !== 'ok');
+  const applies = (level: IsolationLevel): boolean => !needsCommit || implies(level, 'read-committed');
+  demand(applies(promise), `under ${promise}, a read shows that its writer committed`);
+  const binding = ISOLATION_LEVELS.filter((level) => !isMinor(level) && applies(level));
+  const kept = binding.find((level) => levels[level] === true && forbids(level, cycle));
   demand(kept === undefined, `a history that keeps ${kept} has ${kind}`);
   if (kind !== 'internal' && kind !== 'lost-update') return;
   const read = facts.read(steps[0]);
