@@ -1,12 +1,12 @@
 import type { CheckResult, Operation, OpTable } from '../src/index.js';
 import { LEVELS, weakerPromises } from './consistency/index.js';
 import { promisesNear } from './consistency/neighborhood.js';
-import { checkInParallel } from './linearizable/check.js';
+import { checkInParallel, checkTable } from './linearizable/check.js';
 import type { CheckOptions, KeyFinding } from './linearizable/judge.js';
 import type { AnyModel } from './linearizable/model.js';
 import { modelOf } from './linearizable/models/index.js';
 import { builtInName, fitted, interpreted } from './meaning/index.js';
-import { auditedAsync } from './own-model/audit.js';
+import { audited, auditedAsync } from './own-model/audit.js';
 import { beforePrinting, budgetOf, inTime, withDeadline, within } from './shared/budget.js';
 
 /** Longer histories are not checked for weaker promises. */
@@ -24,18 +24,31 @@ export async function checkHistory(
   table: OpTable,
   model: string | AnyModel,
   options: CheckOptions,
+  search = checkPlain,
 ): Promise<CheckResult> {
   const chosen = modelOf(model);
   const limits = withDeadline(options);
-  return auditedAsync(chosen, limits.initial, (used) =>
-    inTime(limits, () =>
-      interpreted(table, builtInName(used), limits, (meant) => checkPlain(meant, fitted(used, meant), limits)),
-    ),
-  );
+  return auditedAsync(chosen, limits.initial, (used) => checkMeaning(table, used, limits, search));
+}
+
+/** Like checkHistory, but in this thread, and without weaker promises. */
+export function checkHistorySync(table: OpTable, model: string | AnyModel, options: CheckOptions): CheckResult {
+  const limits = withDeadline(options);
+  return audited(modelOf(model), limits.initial, (used) => checkMeaning(table, used, limits, checkTable));
+}
+
+function checkMeaning<R extends CheckResult | Promise<CheckResult>>(
+  table: OpTable,
+  model: AnyModel,
+  limits: CheckOptions,
+  search: (table: OpTable, model: AnyModel, options: CheckOptions) => R,
+): R | CheckResult {
+  const check = (meant: OpTable) => inTime(limits, () => search(meant, fitted(model, meant), limits));
+  return inTime(limits, () => interpreted(table, builtInName(model), limits, check));
 }
 
 async function checkPlain(table: OpTable, chosen: AnyModel, options: CheckOptions): Promise<CheckResult> {
-  const result = await inTime(options, () => checkInParallel(table, chosen, options));
+  const result = await checkInParallel(table, chosen, options);
   if (result.valid !== false || options.explain === false || chosen.register === undefined) return result;
   return withWeakerPromises(result, table, chosen, options);
 }

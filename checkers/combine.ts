@@ -12,6 +12,7 @@ import {
 import { deadlineIn, leavingTime, msLeft, untilAsync, usableResult, type Deadline } from '../src/internal.js';
 import { unlessMistyped } from './linearizable/validate.js';
 import { outOfTime } from './shared/budget.js';
+import { NO_VERDICT } from './shared/no-verdict.js';
 
 /** The outcome of one checker. A checker that crashed has no verdict. */
 export type CheckerOutcome =
@@ -89,6 +90,8 @@ async function outcomeOf(
     return { name, judges, status: 'judged', result: usableResult(name, result) };
   } catch (error) {
     if (error instanceof FaultlineError && error.exitCode === EXIT.usage) throw error;
+    if (error instanceof FaultlineError && error.code === NO_VERDICT)
+      return { name, judges, status: 'judged', result: { valid: 'unknown', summary: error.message, anomalies: [] } };
     const stack = error instanceof Error ? error.stack : undefined;
     return { name, judges, status: 'crash', error: messageOf(error), ...(stack === undefined ? {} : { stack }) };
   }

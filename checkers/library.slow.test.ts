@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { operationsOf, historyOf } from './testing/arbitrary.js';
+import { checkerVerdict } from './testing/checker-verdict.js';
 import { queueMachine } from './testing/machines.js';
 import {
   checkLinearizable,
@@ -53,8 +54,9 @@ describe('checkLinearizable', () => {
             }))
             .sort((a, b) => a.order - b.order)
             .map(({ item }) => item);
-          expect(checkLinearizable(ops as readonly HistoryEvent[], 'fifo-queue').valid).toBe(expected);
-          expect(checkLinearizable(shuffled, 'fifo-queue').valid).toBe(expected);
+          const options = { initial: null, asRecorded: true, allowUnknown: true };
+          for (const history of [ops as readonly HistoryEvent[], shuffled])
+            expect(checkerVerdict(checkLinearizable(history, 'fifo-queue', options))).toBe(expected);
         },
       ),
       { numRuns: 300 },
@@ -108,7 +110,7 @@ describe('checkLinearizable', () => {
     ).toBe(false);
   });
 
-  it('separates keys, ignores processes that are not clients, and accepts an empty history', async () => {
+  it('separates keys, ignores processes that are not clients, and passes no empty history', async () => {
     const keyed = READ_STALE.map((item, i) => ({ ...item, key: i }));
     expect(checkLinearizable(keyed, registerModel, { initial: 0 }).valid).toBe(true);
     expect(
@@ -116,11 +118,12 @@ describe('checkLinearizable', () => {
         [
           { process: 'nemesis', type: 'info', f: 'start' },
           { process: 0, type: 'invoke', f: 'read' },
+          { process: 0, type: 'ok', f: 'read' },
         ],
         registerModel,
       ).valid,
     ).toBe(true);
-    expect(checkLinearizable([], registerModel).valid).toBe(true);
+    expect(() => checkLinearizable([], registerModel)).toThrow('the history contains no client operation');
     expect((await checkLinearizableParallel(READ_STALE, registerModel, { initial: 0 })).valid).toBe(false);
   });
 

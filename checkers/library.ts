@@ -2,32 +2,14 @@
  * The checkers as a library: `import { checkLinearizable, registerModel } from 'faultline/checkers'`. It starts no
  * processes, reads no files, and loads no npm packages. See docs/guide/history-files.md for examples.
  */
-import {
-  assertModel,
-  FaultlineError,
-  tableOf,
-  type Anomaly,
-  type CheckResult,
-  type Operation,
-  type OpTable,
-  type Verdict,
-} from '../src/index.js';
-import { transactionsIn, type Transactions } from '../src/internal.js';
+import { assertModel, FaultlineError, tableOf, type CheckResult, type Operation, type OpTable } from '../src/index.js';
+import { transactionsOf, transactionTableOf } from '../src/internal.js';
+import { checkHistory, checkHistorySync } from './check-history.js';
 import { judgeLevel, PROMISES, type Level } from './consistency/index.js';
-import { levelFor } from './isolation/default-level.js';
-import { decideIsolation } from './isolation/decide.js';
-import type { Coverage } from './isolation/decision.js';
-import {
-  ISOLATION_LEVELS,
-  MAJOR_LEVELS,
-  strongestOf,
-  type IsolationLevel,
-  type MajorLevel,
-} from './isolation/levels.js';
+import { checkTransactions } from './isolation/check.js';
+import type { Coverage, Decision } from './isolation/decision.js';
+import { ISOLATION_LEVELS, MAJOR_LEVELS, strongestOf, type IsolationLevel } from './isolation/levels.js';
 import { isLevel, spelledPromise, STRICT } from './isolation/names.js';
-import { repeatedError } from './isolation/repeated.js';
-import { isolationResult } from './isolation/result.js';
-import { withTypeSlips } from './isolation/type-slips.js';
 import {
   acceptHistory,
   acceptTimeless,
@@ -35,12 +17,12 @@ import {
   type GivenHistory,
   type HistoryCompletion,
 } from './library/given-history.js';
-import { withQuestion } from './library/question.js';
+import { concluded, judgment, type CallLimits, type Checking } from './library/judgment.js';
 import { decisionBySearch, NO_LEVELS } from './library/repeated-values.js';
+import type { IsolationResult, LinearizabilityResult, Result } from './library/results.js';
 import { timed } from './library/timed.js';
-import { checkInParallel, checkTable } from './linearizable/check.js';
+import { checkInParallel } from './linearizable/check.js';
 import type { CheckOptions, KeyFinding } from './linearizable/judge.js';
-import type { Explained } from './linearizable/explanation.js';
 import { isRead, microOpsOf } from './linearizable/micro-ops.js';
 import type { AnyModel } from './linearizable/model.js';
 import {
@@ -52,9 +34,9 @@ import {
   whoKnows,
   type TransactionModel,
 } from './linearizable/models/index.js';
-import { builtInName, fitted, interpreted, interpretedOperations, isDelete } from './meaning/index.js';
-import { audited, auditedAsync } from './own-model/audit.js';
-import { budgetOf, inTime } from './shared/budget.js';
+import { builtInName, interpretedOperations, isDelete } from './meaning/index.js';
+import { inTime } from './shared/budget.js';
+import { runAsync, runSync, type Stages } from './shared/stages.js';
 
 export {
   anyOf,
@@ -80,46 +62,23 @@ export type { Model, ModelOp, AnyModel } from './linearizable/model.js';
 export { models } from './linearizable/models/index.js';
 export type { GivenHistory, HistoryCompletion, HistoryEvent, HistoryOperation } from './library/given-history.js';
 export { Recorder, type Recorded } from './library/recorder.js';
+export type { IsolationResult, LinearizabilityResult, LocatedAnomaly, Result } from './library/results.js';
 export type { Coverage, KeyFinding };
 
 /** Options for a check. */
 export interface LibraryOptions {
-  /** The initial state of each object. Defaults to the model's initial state. */
+  /** The initial state of each object. Defaults to the model's. Null states that it is empty. */
   readonly initial?: unknown;
+  /** Trusts the type of an operation even if its error contradicts it, and never takes a pair for [key, value]. */
+  readonly asRecorded?: boolean;
+  /** Set to true to get the verdict `unknown` where the check would throw FaultlineError `no-verdict`. */
+  readonly allowUnknown?: boolean;
   /** The time limit for the whole call, in milliseconds. What is undecided by then is unknown. Defaults to 60,000. */
   readonly timeLimitMs?: number;
   /** The memory limit in bytes. If it is reached, the verdict is unknown. Defaults to 2 GiB. */
   readonly memoryLimitBytes?: number;
   /** Set to false to get only the verdict, without an explanation of an invalid history. Defaults to true. */
   readonly explain?: boolean;
-}
-
-/** A finding with its location in the input. */
-export interface LocatedAnomaly extends Anomaly {
-  /** The indexes of the conflicting events or operations in the input array. */
-  readonly at: readonly number[];
-}
-
-/** The result of a check. The verdicts `true` and `false` are proven; `unknown` means that a limit was hit. */
-export interface Result {
-  readonly valid: Verdict;
-  /** One line. */
-  readonly summary: string;
-  readonly anomalies: readonly LocatedAnomaly[];
-  /** The number of operations that ended as `info`, or never. Missing if the check was interrupted. */
-  readonly unknownOutcomes?: number;
-  /** Suggests a change that would make an invalid history valid, such as another initial value. */
-  readonly question?: string;
-}
-
-/** The result of a linearizability check. */
-export interface LinearizabilityResult extends Result {
-  /** A structured explanation, suitable for drawing, of each key that is not linearizable, as far as time allowed. */
-  readonly explained: readonly Explained[];
-  /** The algorithm used, and any small counterexample, for each key that is undecided or not linearizable. */
-  readonly findings: readonly KeyFinding[];
-  /** What would help to decide a history whose verdict is unknown. */
-  readonly advice?: string;
 }
 
 /** Options for a check of transactions. `initial` is for registers: one value for all, or an object by name. */
@@ -130,23 +89,14 @@ export interface IsolationOptions extends LibraryOptions {
   readonly promise?: IsolationLevel | undefined;
 }
 
-/** The result of a check of transactions. */
-export interface IsolationResult extends Result {
-  /** The verdict for each level. */
-  readonly levels: Readonly<Record<MajorLevel, Verdict>>;
-  /** The levels that hold and that no other level that holds implies. */
-  readonly strongest: readonly MajorLevel[];
-  /** How much the history shows. If `readsOfOthers` is 0, it shows very little. */
-  readonly coverage: Coverage;
-}
-
 const NO_FINDINGS = { explained: [], findings: [] };
 
 /**
  * Checks whether a history is linearizable, that is, whether every operation could have taken effect at one instant
  * between its invocation and its completion. Each key is checked separately. `model` is an exported model, the name of
  * one, or a custom model. Throws FaultlineError (usage) for a malformed history, an unknown model, or an operation that
- * the model does not have.
+ * the model does not have. Like every check, it throws FaultlineError `no-verdict` where `faultline check` says
+ * UNKNOWN: if the history proves nothing, if a violation depends on how it is read, or at a limit.
  *
  * @example checkLinearizable([
  *   { f: 'write', value: 1, start: 0, end: 1 },
@@ -158,10 +108,8 @@ export function checkLinearizable(
   model: string | AnyModel,
   options: LibraryOptions = {},
 ): LinearizabilityResult {
-  return timed({ history, model }, options, NO_FINDINGS, (limits) => {
-    const { input, chosen } = accepted(history, model);
-    return asked(linearizabilityResult(linearizable(input.operations, chosen, limits), input), input, chosen, limits);
-  });
+  const check = (limits: CallLimits) => runSync(linearizability(history, model, limits, checkHistorySync));
+  return concluded(timed({ history, model }, options, NO_FINDINGS, check), options);
 }
 
 /** Like checkLinearizable, but uses all cores. This helps with long histories of many keys and a built-in model. */
@@ -170,31 +118,21 @@ export async function checkLinearizableParallel(
   model: string | AnyModel,
   options: LibraryOptions = {},
 ): Promise<LinearizabilityResult> {
-  return timed({ history, model }, options, NO_FINDINGS, async (limits) => {
-    const { input, chosen } = accepted(history, model);
-    const result = await auditedAsync(chosen, limits.initial, (used) => {
-      const check = async (table: OpTable): Promise<CheckResult> =>
-        inTime(limits, () => checkInParallel(table, fitted(used, table), limits));
-      return interpreted(tableOf(input.operations), builtInName(used), limits, check);
-    });
-    return asked(linearizabilityResult(result, input), input, chosen, limits);
-  });
+  const inParallel: Checking['check'] = (table, used, how) => checkHistory(table, used, how, checkInParallel);
+  const check = (limits: CallLimits) => runAsync(linearizability(history, model, limits, inParallel));
+  return concluded(await timed({ history, model }, options, NO_FINDINGS, check), options);
 }
 
-function linearizable(operations: readonly Operation[], model: AnyModel, limits: CheckOptions): CheckResult {
-  return audited(model, limits.initial, (used) => {
-    const check = (table: OpTable): CheckResult => checkTable(table, fitted(used, table), limits);
-    return interpreted(tableOf(operations), builtInName(used), limits, check);
-  });
-}
-
-function asked<R extends Result>(result: R, { operations }: Accepted, chosen: AnyModel, limits: CheckOptions): R {
-  const model = builtInName(chosen);
-  return withQuestion(
-    result,
-    { operations, model, limits },
-    (other, name, how) => linearizable(other, name === model ? chosen : modelOf(name), how).valid,
-  );
+function* linearizability(
+  history: GivenHistory,
+  model: string | AnyModel,
+  limits: CallLimits,
+  check: Checking['check'],
+): Stages<LinearizabilityResult> {
+  const { input, chosen } = accepted(history, model);
+  const { result, details } = yield* judgment({ input, model: chosen, hasSeparateKeys: true, tableOf, check }, limits);
+  const findings = (details?.findings ?? []) as readonly KeyFinding[];
+  return { ...result, explained: findings.flatMap(({ explained }) => explained ?? []), findings };
 }
 
 /**
@@ -204,10 +142,11 @@ function asked<R extends Result>(result: R, { operations }: Accepted, chosen: An
  */
 export function checkPromise(level: Level, history: GivenHistory, options: LibraryOptions = {}): Result {
   if (!Object.hasOwn(PROMISES, level)) throw unknown('level', 'promise', level, Object.keys(PROMISES));
-  return timed({ history }, options, {}, (limits) => promiseResult(level, history, limits));
+  const check = (limits: CallLimits): Result => promiseResult(level, history, limits);
+  return concluded(timed({ history }, options, {}, check), options);
 }
 
-function promiseResult(level: Level, history: GivenHistory, limits: CheckOptions): Result {
+function promiseResult(level: Level, history: GivenHistory, limits: CallLimits): Result {
   const input = acceptTimeless(
     history,
     (f) => Object.hasOwn(casRegisterModel.operations, f) || isDelete('register', f),
@@ -218,12 +157,9 @@ function promiseResult(level: Level, history: GivenHistory, limits: CheckOptions
       'operation 0: it has no process, but weaker promises are checked per process',
       { kind: 'usage', hint: 'Give every operation the process that it belongs to.' },
     );
-  const judge = (operations: readonly Operation[], how: CheckOptions): CheckResult =>
-    interpretedOperations(operations, 'cas-register', how, (meant) => judgeLevel(level, meant, how));
-  const { valid, summary, anomalies } = judge(input.operations, limits);
-  const subject = { operations: input.operations, model: 'cas-register', limits };
-  const result = { valid, summary, anomalies: located(anomalies, input), unknownOutcomes: unknownOutcomesIn(input) };
-  return withQuestion(result, subject, (other, _, how) => judge(other, how).valid);
+  const check = (table: OpTable, _: AnyModel, how: CheckOptions): CheckResult =>
+    inTime(how, () => interpretedOperations(table, 'cas-register', how, (meant) => judgeLevel(level, meant, how)));
+  return runSync(judgment({ input, model: casRegisterModel, hasSeparateKeys: false, tableOf, check }, limits)).result;
 }
 
 /**
@@ -239,49 +175,40 @@ export function checkIsolation(
 ): IsolationResult {
   const level = spelledPromise(String(options.promise ?? STRICT));
   if (!isLevel(level)) throw unknown('level', 'isolation level', options.promise, ISOLATION_LEVELS);
-  return timed({ history }, options, NO_LEVELS, (limits) =>
-    levelsResult(options.promise === undefined ? undefined : level, history, options, limits),
-  );
+  const promise = options.promise === undefined ? undefined : level;
+  const check = (limits: CallLimits): IsolationResult => levelsResult(promise, history, options, limits);
+  return concluded(timed({ history }, options, NO_LEVELS, check), options);
 }
 
 function levelsResult(
   promise: IsolationLevel | undefined,
   history: GivenHistory | readonly HistoryCompletion[],
   options: IsolationOptions,
-  limits: CheckOptions,
+  limits: CallLimits,
 ): IsolationResult {
   const input = acceptTimeless(history, (f) => f === 'txn' || Object.hasOwn(registerModel.operations, f));
-  const { hasTime = true, hasProcesses } = input;
-  const level = levelFor({ hasTime, strays: hasProcesses ? 0 : input.operations.length }, promise);
   const { model = inferredModel(input.operations, limits.initial) } = options;
   const name = ownName(typeof model === 'string' ? model : String(model?.name));
   if (!isTransactionModel(name)) throw unknown('model', 'model of transactions', name, TRANSACTION_MODELS);
-  const stepsIn = (operations: readonly Operation[], initial: unknown): Transactions => ({
-    ...transactionsIn(operations, { hasLists: name === 'list-append', initial }),
-    hasTime,
-  });
-  const transactions = stepsIn(input.operations, limits.initial);
-  const decision = decideIsolation(transactions, level, budgetOf(limits));
-  const judged = (): CheckResult & Pick<IsolationResult, 'levels' | 'coverage'> => {
-    if ('repeated' in decision) {
-      if (!hasTime) throw repeatedError(transactions, decision);
-      const searched = linearizable(input.operations, modelOf(name), limits);
-      if (searched.valid !== true && level !== STRICT) throw repeatedError(transactions, decision);
-      return { ...searched, ...decisionBySearch(transactions, searched) };
-    }
-    const explained = limits.explain === false ? { ...decision, groups: [] } : decision;
-    const result = isolationResult(transactions, explained, level);
-    return { ...withTypeSlips(result, transactions, limits.initial), ...decision };
+  const hasLists = name === 'list-append';
+  const checking: Checking = {
+    input,
+    model: modelOf(name),
+    hasSeparateKeys: false,
+    tableOf: (operations, initial) => transactionTableOf(operations, { hasLists, initial }),
+    check: (table, _, how) => runSync(checkTransactions(table, name, promise, how, checkHistorySync)),
   };
-  const { valid, summary, anomalies, levels: all, coverage } = judged();
-  const levels = Object.fromEntries(MAJOR_LEVELS.map((major) => [major, all[major]])) as IsolationResult['levels'];
+  const { result, details, table } = runSync(judgment(checking, limits));
+  const anomalies = limits.explain === false ? [] : result.anomalies;
+  if (details === undefined) return { ...result, anomalies, ...NO_LEVELS };
+  const decision =
+    details.levels === undefined
+      ? decisionBySearch(transactionsOf(table, { hasLists, initial: limits.initial }), result)
+      : (details as Pick<Decision, 'levels' | 'coverage'>);
+  const verdicts = MAJOR_LEVELS.map((major) => [major, decision.levels[major]]);
+  const levels = Object.fromEntries(verdicts) as IsolationResult['levels'];
   const strongest = strongestOf(MAJOR_LEVELS.filter((major) => levels[major] === true));
-  const unknownOutcomes = unknownOutcomesIn(input);
-  const whole = { valid, summary, anomalies: located(anomalies, input), unknownOutcomes, levels, strongest, coverage };
-  return withQuestion(whole, { operations: input.operations, model: name, limits }, (other, _, how) => {
-    const again = decideIsolation(stepsIn(other, how.initial), level, budgetOf(how), { onlyPromise: true });
-    return 'levels' in again ? again.levels[level] : linearizable(other, modelOf(name), how).valid;
-  });
+  return { ...result, anomalies, levels, strongest, coverage: decision.coverage };
 }
 
 /** The first write tells lists from registers. Without one, an initial value or a read of an array does. */
@@ -322,30 +249,6 @@ function accepted(
   const message = `${where}: the model ${chosen.name} has no operation ${JSON.stringify(strange.invoke.f)}`;
   const hint = `It supports ${known}. ${whoKnows(input.operations.map(({ invoke }) => invoke.f))}`;
   throw new FaultlineError('model-operation', message, { kind: 'usage', hint });
-}
-
-function linearizabilityResult(
-  { valid, summary, anomalies, details, reason }: ReturnType<typeof checkTable>,
-  input: Accepted,
-): LinearizabilityResult {
-  const findings = (details?.findings ?? []) as readonly KeyFinding[];
-  return {
-    valid,
-    summary,
-    anomalies: located(anomalies, input),
-    unknownOutcomes: unknownOutcomesIn(input),
-    explained: findings.flatMap(({ explained }) => explained ?? []),
-    findings,
-    ...(reason?.advice !== undefined && { advice: reason.advice }),
-  };
-}
-
-function unknownOutcomesIn({ operations }: Accepted): number {
-  return operations.filter(({ completion }) => (completion?.type ?? 'info') === 'info').length;
-}
-
-function located(anomalies: readonly Anomaly[], input: Accepted): readonly LocatedAnomaly[] {
-  return anomalies.map((anomaly) => ({ ...anomaly, at: input.at(anomaly.ops) }));
 }
 
 /** A register with `read` and `write`. A read returns the last value written. */

@@ -19,6 +19,7 @@ import {
 import { unlessMistyped } from './linearizable/validate.js';
 import { interpreted, interpretedOperations, isDelete } from './meaning/index.js';
 import { budgetOf, inTime, withDeadline, within } from './shared/budget.js';
+import { runAsync } from './shared/stages.js';
 
 /** What a history can be checked for, and how. */
 export interface Guarantee {
@@ -237,8 +238,10 @@ function laggingRow(model: EventualModel): ModelRow {
 function transactionRow(model: TransactionModel): ModelRow {
   const guaranteeOf = (level?: IsolationLevel): Guarantee => ({
     checkers: [{ checker: 'isolation', options: { model, ...(level && { level }) } }],
-    checkTable: async (table, options) =>
-      (await import('./isolation/index.js')).checkTransactions(table, model, level, options),
+    checkTable: async (table, options) => {
+      const { checkTransactions } = await import('./isolation/check.js');
+      return runAsync(checkTransactions(table, model, level, options, checkHistory));
+    },
   });
   const { name, description, operations } = modelOf(model);
   return {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { History, NS_PER_MS, realClock, type Clock, type Op } from '../src/index.js';
-import { transactionsIn } from '../src/internal.js';
+import { History, NS_PER_MS, realClock, tableOf, type Clock, type Op } from '../src/index.js';
+import { transactionsOf } from '../src/internal.js';
 import { judgeLevel, LEVELS } from './consistency/index.js';
 import { isLinearizable } from './consistency/stronger.js';
 import { stepsOf } from './consistency/steps.js';
@@ -80,7 +80,7 @@ describe('a weaker promise is no harder to check than a stronger one', () => {
 
   it.each(STORE_MODES)('every level below %s holds, also if no brief search decides', (mode) => {
     const events = storeHistory({ mode, hasLists: false, blindWrites: true, transactions: 60, unknown: 0.05 });
-    const transactions = transactionsIn(operationsOf(events), { hasLists: false });
+    const transactions = transactionsOf(tableOf(operationsOf(events)), { hasLists: false });
     for (const level of ISOLATION_LEVELS) {
       const [usual, brief] = [1, 0].map((effort) => decideIsolation(transactions, level, budgetOf(LIMITS), { effort }));
       const verdict = usual && 'levels' in usual && usual.levels[level];

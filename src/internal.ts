@@ -25,6 +25,8 @@ export { ADMIN, isAdminEvent, isAdminValue, type AdminValue } from './history/ad
 export { commonestErrorOf } from './history/commonest-error-of.js';
 export * from './history/deletes.js';
 export * from './history/replicas.js';
+export { NamedClients, type PassedOver } from './history/table/named-clients.js';
+export { errorIn } from './history/table/rows.js';
 export { withoutKeys } from './history/table/without-keys.js';
 export { holdsData } from './history/data-files.js';
 export { ask, tell, withKey, withRest, withThread } from './generator/ask.js';
@@ -89,7 +91,7 @@ export { claimsToLead } from './plugin/leaders.js';
 export { callOff, heeding, timeoutError } from './time/within.js';
 export { usableResult } from './plugin/check-result.js';
 export { INITIAL, UNKNOWN_READ, type Transactions } from './history/transactions/transactions.js';
-export { storedSteps, transactionsIn, transactionsOf } from './history/transactions/builder.js';
+export { storedSteps, transactionsOf, transactionTableOf } from './history/transactions/builder.js';
 export { MalformedTransaction } from './history/transactions/micro-ops.js';
 export { identity } from './history/table/values.js';
 export { listsOf, type ListBuilder } from './history/table/list-builder.js';
@@ -124,7 +126,7 @@ export {
   untilAsync,
   type Deadline,
 } from './time/deadline.js';
-export { isAcknowledged, isDeclaredRefusal } from './history/answered.js';
+export { isAcknowledged, isDeclaredRefusal, reportsError } from './history/answered.js';
 export { SKIPPED, wasDeclined } from './history/refused-calls.js';
 export { crashPointSchema, filePointSchema } from './control/point-schemas.js';
 export type { Trap, TrapState } from './control/write-cache.js';

@@ -156,8 +156,14 @@ describe('advice on the options of check', () => {
 describe('the question about an invalid history', () => {
   const ask = async (history: string, options: Options) => {
     const { code, out } = await check(history, { ...options, json: true });
-    expect(code).toBe(EXIT.invalid);
-    return (JSON.parse(out) as { question?: { text: string; options: string[]; edit?: string } }).question;
+    const { question } = JSON.parse(out) as { question?: { text: string; options: string[]; edit?: string } };
+    // A question about what the options leave open withholds the verdict, and has an answer that restores it.
+    const [, denial] = / add --(init|as-recorded)( null)?\.$/.exec(question?.text ?? '') ?? [];
+    const isOpen = denial !== undefined;
+    expect(code).toBe(isOpen ? EXIT.unknown : EXIT.invalid);
+    const answered = isOpen && (await check(history, { ...options, [denial]: denial === 'init' ? 'null' : true }));
+    if (answered) expect(answered.code).toBe(EXIT.invalid);
+    return question;
   };
   /** `read>0 write:3`: the name, after a colon the argument, and after > the result. */
   const parsed = (text: string): readonly Done[] =>

@@ -119,6 +119,6 @@ describe('the linearizable queues', () => {
 
   it.each(['unordered-queue', 'fifo-queue'])('%s names the model that allows a redelivery', async (model) => {
     const { out } = await run(['check', '-', '--model', model], lines(...TWO, ...taken(1, 1, 2)));
-    expect(out.replace(/\s+/g, ' ')).toContain('Use --model queue. The history is then valid.');
+    expect(out.replace(/\s+/g, ' ')).toContain('may deliver a message again? Use --model queue.');
   });
 });

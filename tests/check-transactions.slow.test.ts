@@ -65,7 +65,8 @@ describe('check of transactions', () => {
     ['a read before the retry', retried(append('x', 1), r('x', [1]), true), LISTS, COMMITTED, 1, /INVALID +Aborted/],
     ['a read during the retry', retried(w('x', 1), r('x', 1), false), REGISTERS, [], 0, /✓ VALID/],
     ['a read during the retry', retried(append('x', 1), r('x', [1]), false), LISTS, [], 0, /✓ VALID/],
-    ['a forgotten initial value', inTurn([r('x', 0)]), REGISTERS, [], 1, /never written[^]*Add --init 0/],
+    ['a forgotten initial value', inTurn([r('x', 0)]), REGISTERS, [], 2, /initial state[^]*Add --init 0/],
+    ['a value that is not the initial one', inTurn([r('x', 0)]), REGISTERS, ['--init', 'null'], 1, /never written/],
     ['only writes', inTurn([w('x', 1)]), REGISTERS, [], 2, /proves nothing\.\s+1 operation/],
     ['a number read as text', inTurn([append('x', 1)], [r('x', '[1]')]), LISTS, [], 2, /UNKNOWN/],
   ])('judges %s (%#)', async (_, events, model, flags, exit, answer) => {

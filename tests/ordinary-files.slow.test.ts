@@ -53,7 +53,7 @@ describe.each(WAYS)('$format $how', ({ write, flags }) => {
       expect(await check([...zero, ...read(2)], 'register')).toMatchObject({ code: 0 });
       expect(await check([...read(0), ...zero, ...read(1)], 'register', '--init', '0')).toMatchObject({ code: 0 });
       expect(await check([...zero, ...read(2), ...read(1)], 'register')).toMatchObject({ code: 1 });
-      expect(await check([...read(0), ...zero], 'register')).toMatchObject({ code: 1 });
+      expect(await check([...read(0), ...zero], 'register', '--init', 'null')).toMatchObject({ code: 1 });
     });
 
     it('may have lost its key too', async () => {

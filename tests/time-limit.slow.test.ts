@@ -33,6 +33,15 @@ function clockToSkip(): () => void {
   return () => void (skipped += 600n * 10n ** 9n);
 }
 
+/** Lets the time run out when the history is first checked with other options. */
+function passBeforeTrial(pass: () => void): void {
+  const spy = vi.spyOn(Trials.prototype, 'check').mockImplementation(function (this: Trials, ...trial) {
+    spy.mockRestore();
+    pass();
+    return this.check(...trial);
+  });
+}
+
 /** Ends the work as the watchdog does when the time is up. */
 function interrupt(): never {
   throw Object.assign(new Error('timed out'), { code: 'ERR_SCRIPT_EXECUTION_TIMEOUT' });
@@ -106,17 +115,20 @@ describe('the time limit of faultline check', () => {
 
   it('keeps the verdict if the advice and the page run out of time', async () => {
     const pass = clockToSkip();
-    vi.spyOn(Trials.prototype, 'onSample').mockImplementation(function (this: Trials, reading) {
-      pass();
-      return this.onWhole(reading, undefined);
-    });
+    passBeforeTrial(pass);
     const page = join(folder, 'why.html');
     const zero = file('zero.ndjson', lines(...call('read', null, 0)) + STALE);
-    const { code, out, err } = await run(['check', zero, ...REGISTER, '--explain', page]);
+    const { code, out, err } = await run(['check', zero, ...REGISTER, '--init', '7', '--explain', page]);
     expect([code, existsSync(page)]).toEqual([1, false]);
     expect(out).not.toContain('--init');
     expect(out).not.toContain('Add `--explain');
     expect(err).toContain('no time was left to draw a page');
+  });
+
+  it('convicts of no doubtful violation if there is no time to check the other reading', async () => {
+    passBeforeTrial(clockToSkip());
+    const { code, out } = await run(['check', '-', ...REGISTER], lines(...call('read', null, 0)) + GOOD);
+    expect([code, out]).toEqual([2, expect.stringContaining('Add --init 0')]);
   });
 
   it('draws the page after a check that has used all of its time', async () => {
@@ -160,7 +172,9 @@ describe('the time limit of faultline check', () => {
 describe('the time limit of the library', () => {
   it('covers a custom model that never returns', () => {
     const model = { ...registerModel, name: 'stuck', init: interrupt };
-    expect(checkLinearizable([{ f: 'write', value: 1, start: 0, end: 1 }], model)).toMatchObject({
+    expect(
+      checkLinearizable([{ f: 'write', value: 1, start: 0, end: 1 }], model, { allowUnknown: true }),
+    ).toMatchObject({
       valid: 'unknown',
       explained: [],
     });
@@ -168,6 +182,8 @@ describe('the time limit of the library', () => {
 
   it('covers taking in the history', () => {
     const history = Array.from({ length: 3000 }, () => new Proxy({} as never, { get: interrupt }));
-    expect(checkIsolation(history)).toMatchObject({ valid: 'unknown', levels: { serializable: 'unknown' } });
+    const result = checkIsolation(history, { allowUnknown: true });
+    expect(result).toMatchObject({ valid: 'unknown', levels: { serializable: 'unknown' } });
+    expect(() => checkIsolation(history)).toThrow('had not ended within 60 s');
   });
 });

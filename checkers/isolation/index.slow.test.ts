@@ -106,13 +106,15 @@ describe('checkIsolation', () => {
     expect(checkIsolation(history, { ...options, promise: 'snapshot-isolation' }).anomalies).toMatchObject([
       { kind: 'lost-update', at: [1, 0] },
     ]);
-    expect(checkIsolation(history, { ...options, promise: 'causal' }).valid).toBe(true);
+    expect(checkIsolation(history, { ...options, promise: 'causal', allowUnknown: true }).levels.causal).toBe(true);
   });
 
-  it('judges a history as it is, even if nothing was seen', () => {
+  it('passes no store that forgets every write', () => {
     const history = script(...txn(0, '[["append","x",1]]'), ...txn(1, '[["r","x",null]]', '[["r","x",[]]]'));
-    expect(checkIsolation(history, { model: listAppendModel, promise: 'serializable' })).toMatchObject({
-      valid: true,
+    const options = { model: listAppendModel, promise: 'serializable' } as const;
+    expect(() => checkIsolation(history, options)).toThrow("no transaction read another one's write");
+    expect(checkIsolation(history, { ...options, allowUnknown: true })).toMatchObject({
+      valid: 'unknown',
       coverage: { readsOfOthers: 0 },
     });
   });

@@ -1,20 +1,13 @@
-import { pairFaults, type FaultlineError, type Checker, type CheckResult, type OpTable } from '../../src/index.js';
-import { ifTimeAllows, transactionsOf, type Transactions } from '../../src/internal.js';
+import { pairFaults, type Checker, type CheckResult, type FaultlineError } from '../../src/index.js';
 import { checkHistory } from '../check-history.js';
-import type { CheckOptions } from '../linearizable/judge.js';
 import { modelOf, type TransactionModel } from '../linearizable/models/index.js';
 import { withMonitor } from '../linearizable/monitor.js';
 import { withoutLosses } from '../lost/symptoms.js';
-import { budgetOf, inTime, within } from '../shared/budget.js';
-import { detailsByGroup } from './by-group.js';
-import { levelFor } from './default-level.js';
-import { decideIsolation } from './decide.js';
-import { unlessNothingSeen, withRemark } from './evidence.js';
+import { budgetOf, within } from '../shared/budget.js';
+import { runAsync } from '../shared/stages.js';
+import { judged, searched } from './check.js';
 import { isLocal, type IsolationLevel } from './levels.js';
 import { LEVEL_SENTENCES, STRICT } from './names.js';
-import { repeatedError } from './repeated.js';
-import { isolationResult } from './result.js';
-import { asTypeSlip, withTypeSlips } from './type-slips.js';
 
 /** Options of the checker `isolation`. */
 export interface IsolationOptions {
@@ -38,68 +31,16 @@ export function isolation({ model, level, init }: IsolationOptions): Checker {
       const options = { initial: init === undefined ? initial : init, timeLimitMs, memoryLimitBytes, deadline };
       const { table } = history;
       const firstFault = pairFaults(history.noteOperations).faults[0]?.start.invoke.index;
-      const result = await judged(table, model, level, { ...options, firstFault }, async (error) => {
-        const found = await searched(table, model, options);
+      const ifRepeated = async (error: FaultlineError): Promise<CheckResult> => {
+        const found = await runAsync(searched(table, model, options, checkHistory));
         if (level === STRICT || found.valid === true) return found;
         const reason = { kind: 'repeated-values', message: error.message, advice: error.hint ?? '' } as const;
         return { valid: 'unknown', summary: error.message, anomalies: [], reason };
-      });
+      };
+      const outcome = judged(table, model, level, { ...options, firstFault });
+      const result = 'repeated' in outcome ? await ifRepeated(outcome.repeated) : outcome;
       return within(budgetOf(options), () => withoutLosses(result, history)) ?? result;
     },
   };
   return level === STRICT ? withMonitor(checker, modelOf(model), init) : checker;
-}
-
-/**
- * Checks a history file. Without a promise, it is judged as strictly as it can be. If values repeat, only the strict
- * level can be decided, and it proves the others. Throws FaultlineError (usage) for a malformed transaction, and if the
- * history cannot be judged at the promised level.
- */
-export async function checkTransactions(
-  table: OpTable,
-  model: TransactionModel,
-  promise: IsolationLevel | undefined,
-  options: CheckOptions,
-): Promise<CheckResult> {
-  const result = await inTime(options, () =>
-    judged(table, model, promise, options, async (error, { hasTime }) => {
-      const found = hasTime ? await searched(table, model, options) : undefined;
-      if (found !== undefined && (found.valid === true || (promise ?? STRICT) === STRICT)) return found;
-      throw error;
-    }),
-  );
-  if (result.valid !== false || result.details?.levels === undefined) return result;
-  return promise === undefined ? withRemark(result, 'no --promise was given') : result;
-}
-
-async function judged(
-  table: OpTable,
-  model: TransactionModel,
-  promise: IsolationLevel | undefined,
-  options: CheckOptions & { readonly firstFault?: number | undefined },
-  ifRepeated: (error: FaultlineError, transactions: Transactions) => CheckResult | Promise<CheckResult>,
-): Promise<CheckResult> {
-  let transactions: Transactions;
-  try {
-    transactions = transactionsOf(table, { hasLists: model === 'list-append', initial: options.initial });
-  } catch (error) {
-    return asTypeSlip(error, model, options);
-  }
-  const level = levelFor(table, promise);
-  const decision = decideIsolation(transactions, level, budgetOf(options));
-  if ('repeated' in decision) return ifRepeated(repeatedError(transactions, decision), transactions);
-  const worded = isolationResult(transactions, decision, level, options.firstFault);
-  const result =
-    worded.valid !== false
-      ? worded
-      : (ifTimeAllows(() => withTypeSlips(worded, transactions, options.initial)) ?? worded);
-  const details = { model, operations: table.size, ...detailsByGroup(table, result.anomalies), ...result.details };
-  return unlessNothingSeen({ ...result, details }, decision);
-}
-
-/** The search accepts repeated values, but knows only the strict level and operations named `txn`. */
-async function searched(table: OpTable, model: TransactionModel, options: CheckOptions): Promise<CheckResult> {
-  const result = await checkHistory({ ...table, names: table.names.map(() => 'txn') }, model, options);
-  const summary = result.valid === true ? 'No violation of strict serializability.' : result.summary;
-  return withRemark({ ...result, summary }, 'values repeat, so only strict serializability was checked');
 }

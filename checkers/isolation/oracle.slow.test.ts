@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { longerRuns } from '../../tests/long-runs.js';
 import { checkIsolation } from '../library.js';
+import { checkerVerdict } from '../testing/checker-verdict.js';
 import { corporaPresent, overCorpora } from '../testing/corpora.js';
 import { isMinor } from './levels.js';
 import { bruteForce } from './testing/brute-force.js';
@@ -20,7 +21,9 @@ describe.skipIf(!corporaPresent).each(ORACLE_FILES)(overCorpora('the verdicts in
     oracleCases(file).forEach(({ events, hasLists, allowed }, i) => {
       const promise = promisesFor(i).find((level) => !isMinor(level)) ?? 'strict-serializable';
       const model = hasLists ? 'list-append' : 'multi-register';
-      const { valid, levels, anomalies } = checkIsolation(events.map(opOf), { model, promise });
+      const result = checkIsolation(events.map(opOf), { model, promise, initial: null, allowUnknown: true });
+      const { levels, anomalies } = result;
+      const valid = checkerVerdict(result);
       expect(levels, textOf(events)).toMatchObject(allowed);
       expect([valid, anomalies.length > 0], textOf(events)).toEqual([levels[promise], levels[promise] === false]);
     });

@@ -3,15 +3,19 @@ import { tableOf, type CheckResult, type Operation } from '../../src/index.js';
 import { MalformedTransaction, type Transactions } from '../../src/internal.js';
 import { checkOperations } from '../linearizable/check.js';
 import type { CheckOptions } from '../linearizable/judge.js';
-import { unlessMistyped } from '../linearizable/validate.js';
+import { mistypedResult } from '../linearizable/validate.js';
 import { givenBrief } from '../shared/brief.js';
 import { typeSlips } from '../shared/type-slips.js';
 
 /** An unknown verdict if `error` is about a result that would fit the model as another type. Otherwise throws it. */
-export async function asTypeSlip(error: unknown, model: string, options: CheckOptions): Promise<CheckResult> {
+export function asTypeSlip(error: unknown, model: string, options: CheckOptions): CheckResult {
   if (!(error instanceof MalformedTransaction)) throw error;
-  const result = await unlessMistyped(() => checkOperations([error.operation], model, options)).catch(() => undefined);
-  if (result?.reason?.kind === 'wrong-type') return result;
+  try {
+    checkOperations([error.operation], model, options);
+  } catch (refusal) {
+    const result = mistypedResult(refusal);
+    if (result !== undefined) return result;
+  }
   throw error;
 }
 

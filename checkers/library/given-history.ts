@@ -12,7 +12,16 @@ import {
   type OpType,
   type Operation,
 } from '../../src/index.js';
-import { argumentOf, callOrder, Ties, type CallColumns } from '../../src/internal.js';
+import {
+  argumentOf,
+  callOrder,
+  NamedClients,
+  reportsError,
+  Ties,
+  type CallColumns,
+  type PassedOver,
+} from '../../src/internal.js';
+import { isRecorded } from './recorded.js';
 
 /** An invocation, or the completion of its process's pending invocation. Events must be listed in real-time order. */
 export interface HistoryEvent {
@@ -50,7 +59,8 @@ export interface HistoryOperation {
    */
   readonly start: number;
   readonly end?: number | undefined;
-  /** `fail` means it definitely had no effect, and `info` means unknown. Defaults to `ok`, or `info` without `end`. */
+  /** `fail` means it definitely had no effect, and `info` means unknown. Defaults to `ok`, unless `end` is
+   * missing or there is an `error`. */
   readonly type?: 'ok' | 'fail' | 'info' | undefined;
   /** Why it failed, as in an event. */
   readonly error?: unknown;
@@ -79,6 +89,10 @@ export interface Accepted {
   readonly hasProcesses: boolean;
   /** False if the order of the operations says nothing about real time. */
   readonly hasTime?: boolean;
+  /** The named processes that are not checked. */
+  readonly passedOver?: readonly PassedOver[];
+  /** Set if it is the history of a Recorder. */
+  readonly isRecorded?: boolean;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -143,7 +157,15 @@ function acceptEvents(items: readonly unknown[], isOperation: IsOperation): Acce
     operations: operations.filter(({ invoke }) => typeof invoke.process === 'number'),
     at: (events) => events,
     hasProcesses: true,
+    passedOver: passedOverIn(parsed, isOperation),
+    isRecorded: isRecorded(items),
   };
+}
+
+function passedOverIn(ops: readonly Op[], isOperation: IsOperation): readonly PassedOver[] {
+  const named = new NamedClients(isOperation);
+  for (const op of ops) if (typeof op.process === 'string') named.numberOf(op.process, op);
+  return named.passedOver;
 }
 
 /** Gives a number to each named process that is a client. */
@@ -215,8 +237,12 @@ function eventOf(fields: Fields, index: number): Op {
 
 function errorIn({ error }: Fields): Pick<Op, 'error'> {
   const parts: readonly unknown[] = isRecord(error) ? [error['code'], error['message']] : [error].flat();
-  const [code, message] = parts.filter((part) => typeof part === 'string' || typeof part === 'number').map(String);
+  const [code, message] = parts.filter(isText).map(String);
   return code === undefined ? {} : { error: { code, ...(message !== undefined && { message }) } };
+}
+
+function isText(part: unknown): boolean {
+  return (typeof part === 'string' && part !== '') || typeof part === 'number';
 }
 
 /** An event that has no index yet. */
@@ -306,7 +332,7 @@ function timesIn({ start, end }: Fields, where: string): { readonly start: numbe
 
 function outcomeIn(fields: Fields, where: string): 'ok' | 'fail' | 'info' {
   const hasEnd = fields.end !== undefined;
-  const type = fields.type ?? (hasEnd ? 'ok' : 'info');
+  const type = fields.type ?? (hasEnd ? impliedOutcome(fields) : 'info');
   if (type !== 'ok' && type !== 'fail' && type !== 'info')
     throw inputError(where, `type: expected ok, fail or info, found ${shown(type)}`, OPERATION);
   if (hasEnd) return type;
@@ -317,6 +343,13 @@ function outcomeIn(fields: Fields, where: string): 'ok' | 'fail' | 'info' {
     throw inputError(where, 'it has a result, but no end', hint);
   }
   return type;
+}
+
+/** As in a file, an error means that a read failed, or that the outcome of anything else is unknown. */
+function impliedOutcome(fields: Fields): 'ok' | 'fail' | 'info' {
+  const { error } = errorIn(fields);
+  if (error === undefined || !reportsError(error)) return 'ok';
+  return fields.f === 'read' || fields.f === 'get' ? 'fail' : 'info';
 }
 
 function fieldsOf(item: unknown, where: string, form: string): Fields {

@@ -1,5 +1,6 @@
 import type { Key } from '../../src/index.js';
 import type { HistoryEvent } from './given-history.js';
+import { newRecording } from './recorded.js';
 
 /** Options for recording an operation. */
 export interface Recorded {
@@ -10,7 +11,7 @@ export interface Recorded {
 
 /** Records client operations as they happen, producing a history to check. */
 export class Recorder {
-  readonly #events: HistoryEvent[] = [];
+  readonly #events = newRecording<HistoryEvent>();
 
   /** The events recorded so far. */
   get history(): readonly HistoryEvent[] {

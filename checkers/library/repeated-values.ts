@@ -27,7 +27,7 @@ export const NO_LEVELS = {
 /** What the verdict of the search for a strictly serializable order says about all levels. */
 export function decisionBySearch(
   transactions: Transactions,
-  { valid }: CheckResult,
+  { valid }: Pick<CheckResult, 'valid'>,
 ): Pick<Decision, 'levels' | 'coverage'> {
   const levels = ISOLATION_LEVELS.map((level) => [level, valid === true || level === STRICT ? valid : 'unknown']);
   return { levels: Object.fromEntries(levels) as Decision['levels'], coverage: coverageOf(transactions) };

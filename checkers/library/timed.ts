@@ -1,11 +1,11 @@
 import { FaultlineError, type CheckResult } from '../../src/index.js';
 import { beforeDeadline, deadlineIn, ifLate } from '../../src/internal.js';
-import type { CheckOptions } from '../linearizable/judge.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { builtInName } from '../meaning/index.js';
 import { outOfTime } from '../shared/budget.js';
+import type { CallLimits } from './judgment.js';
 
-type Options = Partial<Pick<CheckOptions, 'initial' | 'timeLimitMs' | 'memoryLimitBytes' | 'explain'>>;
+type Options = Partial<Pick<CallLimits, 'initial' | 'timeLimitMs' | 'memoryLimitBytes' | 'explain' | 'asRecorded'>>;
 
 const LIMITS = { timeLimitMs: 60_000, memoryLimitBytes: 2 ** 31 };
 /** With fewer fields and elements, only a search can take long, and it stops by itself. A guard would cost more. */
@@ -16,17 +16,21 @@ export function timed<E, R>(
   { history, model = '' }: { readonly history: unknown; readonly model?: string | AnyModel },
   options: Options,
   empty: E,
-  check: (limits: CheckOptions) => R,
+  check: (limits: CallLimits) => R,
 ): R | (Pick<CheckResult, 'valid' | 'summary'> & { readonly anomalies: readonly never[] } & E) {
   const limits = { ...LIMITS, ...limitsOf(options) };
   const isBuiltIn = typeof model === 'string' || builtInName(Object(model) as AnyModel) !== '';
   const isSmall = isBuiltIn && Array.isArray(history) && roomAfter([history, limits.initial], SMALL) > 0;
   const deadline = { ...deadlineIn(limits.timeLimitMs), ...(isSmall && { graceMs: Infinity }) };
-  try {
-    return beforeDeadline(deadline, () => check({ ...limits, deadline }));
-  } catch (error) {
+  const interrupted = (error: unknown) => {
     const { valid, summary } = ifLate(error) ?? outOfTime(limits.timeLimitMs);
     return { valid, summary, anomalies: [], ...empty };
+  };
+  try {
+    const result = beforeDeadline(deadline, () => check({ ...limits, deadline }));
+    return result instanceof Promise ? (result.catch(interrupted) as R) : result;
+  } catch (error) {
+    return interrupted(error);
   }
 }
 
@@ -42,8 +46,8 @@ function roomAfter(value: unknown, room: number): number {
   return left;
 }
 
-function limitsOf(options: Options): Partial<CheckOptions> {
-  const { initial, timeLimitMs, memoryLimitBytes, explain } = options;
+function limitsOf(options: Options): Options {
+  const { initial, timeLimitMs, memoryLimitBytes, explain, asRecorded } = options;
   for (const [name, limit] of Object.entries({ timeLimitMs, memoryLimitBytes })) {
     if (limit !== undefined && !(limit > 0))
       throw new FaultlineError('bad-option', `${name}: expected a number above 0, found ${String(limit)}`, {
@@ -56,5 +60,6 @@ function limitsOf(options: Options): Partial<CheckOptions> {
     ...(timeLimitMs === undefined ? {} : { timeLimitMs }),
     ...(memoryLimitBytes === undefined ? {} : { memoryLimitBytes }),
     ...(explain === undefined ? {} : { explain }),
+    ...(asRecorded === undefined ? {} : { asRecorded }),
   };
 }

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { recordsOf, SUBJECTS, type Load } from '../../bench/own-histories.js';
 import { checkLinearizable, defineModel, type AnyModel, type ModelByAnswers } from '../library.js';
+import { checkerVerdict } from '../testing/checker-verdict.js';
 
 type Parts = ModelByAnswers<unknown> & AnyModel;
 
@@ -21,7 +22,11 @@ async function check(name: keyof typeof SUBJECTS, load: Load, hints: Partial<Par
   };
   const counted = defineModel({ ...model, ...hints, apply });
   const history = [...recordsOf(SUBJECTS[name], model, load)];
-  const result = checkLinearizable(history, counted, { timeLimitMs: LIMITS.timeLimitMs, ...limits });
+  const result = checkLinearizable(history, counted, {
+    timeLimitMs: LIMITS.timeLimitMs,
+    allowUnknown: true,
+    ...limits,
+  });
   return { ...result, calls: calls / load.operations };
 }
 
@@ -41,7 +46,7 @@ describe('a model without hints', () => {
     const model = await modelOf('register');
     const writes = Array.from({ length: 300 }, (_, n) => ({ f: 'write', value: n + 1, start: n }));
     const readOf = (result: number) => [...writes, { f: 'read', result, start: 1000, end: 1001 }];
-    expect(checkLinearizable(readOf(1), model).valid).toBe(true);
+    expect(checkerVerdict(checkLinearizable(readOf(1), model, { allowUnknown: true }))).toBe(true);
     expect(checkLinearizable(readOf(-1), model).valid).toBe(false);
   });
 
@@ -71,7 +76,7 @@ describe('an undecided history', () => {
   it('is said to have many timeouts', async () => {
     const pushes = Array.from({ length: 20 }, (_, n) => ({ f: 'push', value: n, start: n }));
     const history = [...pushes, { f: 'pop', result: -1, start: 30, end: 31 }];
-    const { summary, advice } = checkLinearizable(history, await modelOf('queue'), LIMITS);
+    const { summary, advice } = checkLinearizable(history, await modelOf('queue'), { ...LIMITS, allowUnknown: true });
     expect(summary).toMatch(/20 earlier ones had an unknown outcome/);
     expect(advice).toContain('timeouts');
     expect(advice).not.toContain('fewer clients');

@@ -69,14 +69,21 @@ export async function unlessMistyped(check: () => CheckResult | Promise<CheckRes
   try {
     return await check();
   } catch (error) {
-    if (!(error instanceof MistypedAnswer)) throw error;
-    return {
-      valid: 'unknown',
-      summary: error.message,
-      anomalies: [error.finding],
-      reason: { kind: 'wrong-type', message: error.message },
-    };
+    const result = mistypedResult(error);
+    if (result === undefined) throw error;
+    return result;
   }
+}
+
+/** The unknown verdict for an error about a result of the wrong type. Undefined for any other error. */
+export function mistypedResult(error: unknown): CheckResult | undefined {
+  if (!(error instanceof MistypedAnswer)) return undefined;
+  return {
+    valid: 'unknown',
+    summary: error.message,
+    anomalies: [error.finding],
+    reason: { kind: 'wrong-type', message: error.message },
+  };
 }
 
 /** If the result would fit as another type, returns a question asking whether the client converted it. */

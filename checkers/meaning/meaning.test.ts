@@ -3,6 +3,7 @@ import { History, parseJson, tableOf, type CheckResult, type Op, type Verdict } 
 import { consistency } from '../consistency/index.js';
 import { eventual } from '../eventual/index.js';
 import { checkLinearizable, checkPromise, Recorder } from '../library.js';
+import { checkerVerdict } from '../testing/checker-verdict.js';
 import { linearizable } from '../linearizable/index.js';
 import { counter } from '../linearizable/lists-and-counters.js';
 import { MODELS, type Guarantee } from '../model-table.js';
@@ -40,7 +41,8 @@ function verdicts(cases: readonly Case[]): void {
   it.for(cases)('%s: %s is %s', async ([model, calls, valid, initial]) => {
     expect((await check(model, calls, initial)).valid).toBe(valid);
     if (model === 'queue' || model.includes('/') || calls.includes('drain')) return;
-    expect(checkLinearizable(events(calls), model, { initial }).valid).toBe(valid);
+    const result = checkLinearizable(events(calls), model, { initial, asRecorded: true, allowUnknown: true });
+    expect(checkerVerdict(result)).toBe(valid);
   });
 }
 

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { History, Random, type Op } from '../../src/index.js';
 import { checkLinearizable, checkPromise } from '../library.js';
+import { checkerVerdict } from '../testing/checker-verdict.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { bruteForce } from '../testing/brute-force.js';
 
@@ -61,8 +62,10 @@ it.each([
     const answered = events.slice(0, -2).map((op): Op => (op.error ? { ...op, type: 'ok', value: MISSING } : op));
     const valid = bruteForce(History.from(answered).clientOperations(), KEY);
     verdicts.add(valid);
-    expect(checkLinearizable(events, model, { explain: seed < 30 }).valid, `seed ${seed}`).toBe(valid);
-    if (valid && model !== 'kv') expect(checkPromise('sequential', events).valid, `seed ${seed}`).toBe(true);
+    const options = { explain: seed < 30, allowUnknown: true };
+    expect(checkerVerdict(checkLinearizable(events, model, options)), `seed ${seed}`).toBe(valid);
+    if (valid && model !== 'kv')
+      expect(checkerVerdict(checkPromise('sequential', events, options)), `seed ${seed}`).toBe(true);
   }
   expect(verdicts.size).toBe(2);
 });

@@ -2,7 +2,7 @@ import { canonical, type Anomaly, type Operation, type OpTable } from '../../src
 import { initialStates } from './initial-states.js';
 import { hasKey, outermost, renamed, withKeys, type Rewrite } from './rewrites.js';
 
-/** What the user may have meant by an invalid history. It is suggested only if it makes the history valid. */
+/** What the user may have meant by an invalid history. It is suggested only if it removes the violation. */
 export interface Guess {
   readonly question: string;
   readonly model?: string;
@@ -31,7 +31,11 @@ const ORDERS: Readonly<Record<string, readonly [string, string, string]>> = {
  * Samples the start of a history, and the start of a finding's key. A misunderstanding affects the whole history, so it
  * shows there. What ends after the cut is left open, because it may have seen operations that are not in the sample.
  */
-export function sampleOf(table: OpTable, finding?: Anomaly, at = (row: number) => table.operation(row)): Operation[] {
+export function sampleOf(
+  table: OpTable,
+  finding?: Pick<Anomaly, 'ops'>,
+  at = (row: number) => table.operation(row),
+): Operation[] {
   const { size, key, invoked, completed } = table;
   if (size <= WHOLE) return Array.from(table.f, (_, row) => at(row));
   const event = finding?.ops.at(-1) ?? -2;
@@ -58,15 +62,22 @@ export function nounOf(model: string): string {
   return noun === 'mutex' ? 'lock' : noun;
 }
 
-/** The likely misunderstandings of a history that is invalid for a model, the most likely first. */
-export function guessesAbout(sample: readonly Operation[], model: string, initial: unknown): readonly Guess[] {
-  const isPlain = sample.every(({ invoke }) => invoke.key === undefined);
-  const keyed = { question: 'Are the values [key value] tuples?', keyed: true, rewrite: withKeys } as const;
-  const subject = `${isPlain && model !== 'multi-register' ? 'the' : 'each'} ${nounOf(model)}`;
-  const starts = initialStates(model, sample)
+/** The guess that the values are [key value] tuples, if they all look like that. */
+export function keyGuesses(sample: readonly Operation[]): readonly Guess[] {
+  const looksKeyed = lacksKeys(sample) && sample.every(hasKey);
+  return looksKeyed ? [{ question: 'Are the values [key value] tuples?', keyed: true, rewrite: withKeys }] : [];
+}
+
+/** The likely initial states other than `initial`, the most likely first. */
+export function startGuesses(sample: readonly Operation[], model: string, initial: unknown): readonly Guess[] {
+  const subject = `${lacksKeys(sample) && model !== 'multi-register' ? 'the' : 'each'} ${nounOf(model)}`;
+  return initialStates(model, sample)
     .filter((value) => canonical(value) !== canonical(initial))
     .map((value) => ({ question: `Does ${subject} start ${startOf(value, model)}?`, init: { value } }));
-  return [...(isPlain && sample.every(hasKey) ? [keyed] : []), ...starts, ...otherModels(sample, model)];
+}
+
+function lacksKeys(sample: readonly Operation[]): boolean {
+  return sample.every(({ invoke }) => invoke.key === undefined);
 }
 
 function startOf(value: unknown, model: string): string {
@@ -77,7 +88,7 @@ function startOf(value: unknown, model: string): string {
 }
 
 /** A weaker model excuses a real bug too, so each needs a sign in the history that it was meant. */
-function otherModels(sample: readonly Operation[], model: string): readonly Guess[] {
+export function otherModels(sample: readonly Operation[], model: string): readonly Guess[] {
   if (model === 'bank') return [{ question: 'May an account be overdrawn?', model: 'bank-with-overdraft' }];
   if (model.endsWith('mutex')) return otherLocks(sample, model);
   return otherQueues(sample, model);

@@ -8,7 +8,10 @@ const READS: readonly string[] = ['read', 'get', 'balances'];
 const REMOVALS: readonly string[] = ['dequeue', 'pop', 'extract-min'];
 /** A strange value that is seen only after writes must be seen this often. Otherwise it is more likely garbage. */
 const OFTEN = 3;
-/** A value that is written this often belongs to a small range, in which the initial value may lie too. */
+/**
+ * A value that is written this often belongs to a small range, in which the initial value may lie too. A single early
+ * read of it is still more likely a violation.
+ */
 const COMMON = 10;
 const MAX_STATES = 6;
 /** At most this many totals of a counter are followed through its additions in doubt. */
@@ -27,6 +30,8 @@ interface Access {
 
 /** The accesses that write each value, on any key, by the canonical form of the value. */
 type Writers = ReadonlyMap<string, readonly Access[]>;
+/** The reads that began before the first write to their key had ended, by the canonical form of their result. */
+type EarlyReads = ReadonlyMap<string, readonly Access[]>;
 
 /**
  * The states in which the objects of a history may have begun, judging by what was seen before any write. Undefined
@@ -36,22 +41,28 @@ export function initialStates(model: string, operations: readonly Operation[]): 
   const all = operations.flatMap((operation) => accessesOf(operation, model));
   const byKey = groupBy(all, ({ key }) => key);
   const writers = groupBy(all.filter(isWrite), ({ argument }) => canonical(argument));
+  const early = groupBy([...byKey.values()].flatMap(earlyReads), ({ result }) => canonical(result));
   const states: unknown[] = [];
   const likeliestByKey: [string, unknown][] = [];
   for (const [key, accesses] of byKey) {
-    const ofKey = statesOf(model, accesses, writers);
+    const ofKey = statesOf(model, accesses, writers, early);
     for (const state of ofKey) states.push(state);
     if (ofKey[0] !== undefined) likeliestByKey.push([String(key), ofKey[0]]);
   }
-  const wasReadEarly = [...byKey.values()].some((accesses) => earlyReads(accesses).length > 0);
-  if (wasReadEarly) states.push(undefined);
-  const distinct = [...new Map(states.map((state) => [canonical(state), state])).values()].slice(0, MAX_STATES);
+  if (early.size > 0) states.push(undefined);
+  // Among the many reads of transactions, a single strange value is more likely garbage.
+  const isCredible = (state: unknown): boolean =>
+    model !== 'multi-register' || state === undefined || isBlank(state) || isReadAgain(state, early);
+  const distinct = [...new Map(states.filter(isCredible).map((state) => [canonical(state), state])).values()].slice(
+    0,
+    MAX_STATES,
+  );
   const mayDifferByKey = model === 'multi-register' && likeliestByKey.length > 1;
   return mayDifferByKey ? [...distinct, Object.fromEntries(likeliestByKey)] : distinct;
 }
 
 /** The possible initial states of one key, the most likely first. */
-function statesOf(model: string, accesses: readonly Access[], writers: Writers): readonly unknown[] {
+function statesOf(model: string, accesses: readonly Access[], writers: Writers, early: EarlyReads): readonly unknown[] {
   if (model.endsWith('counter')) {
     const firstRead = accesses.find(isSuccessfulRead);
     return firstRead === undefined ? [] : totalsBefore(firstRead, accesses);
@@ -63,7 +74,7 @@ function statesOf(model: string, accesses: readonly Access[], writers: Writers):
   );
   if (strangeRemovals.length > 0) return contentsBefore(strangeRemovals, accesses, model);
   return earlyReads(accesses)
-    .filter((read) => mayBeInitialValue(read, writers))
+    .filter((read) => mayBeInitialValue(read, writers, early))
     .map(({ result }) => result);
 }
 
@@ -93,12 +104,21 @@ function contentsBefore(removals: readonly Access[], accesses: readonly Access[]
   return [model === 'stack' ? elements.reverse() : elements];
 }
 
-function mayBeInitialValue({ result, end }: Access, writers: Writers): boolean {
+function mayBeInitialValue({ result, end }: Access, writers: Writers, early: EarlyReads): boolean {
   if (result === null) return false;
   const writes = writers.get(canonical(result)) ?? [];
   const followsFailedWrite = writes.some(({ f, type, start }) => f !== 'cas' && type === 'fail' && start < end);
   if (followsFailedWrite) return false;
-  return writes.length === 0 || writes.length >= COMMON || BLANK.includes(canonical(result));
+  return writes.length === 0 || (writes.length >= COMMON && isReadAgain(result, early)) || isBlank(result);
+}
+
+function isReadAgain(value: unknown, early: EarlyReads): boolean {
+  return (early.get(canonical(value))?.length ?? 0) > 1;
+}
+
+/** Whether stores commonly answer with this value for a new key. */
+export function isBlank(value: unknown): boolean {
+  return BLANK.includes(canonical(value));
 }
 
 /** Whether no operation writes a value. */
@@ -109,7 +129,9 @@ function isStrange(value: unknown, writers: Writers): boolean {
 /** The totals that a counter had before its additions, unless lost or repeated additions explain the read as well. */
 function totalsBefore({ result, start, end }: Access, accesses: readonly Access[]): number[] {
   const adds = accesses.filter((add) => add.f === 'add' && add.start < end).sort((a, b) => a.end - b.end);
-  const noise = adds.reduce((sum, { argument }) => sum + Math.abs(Number(argument)), 0);
+  const added = adds.reduce((sum, { argument }) => sum + Math.abs(Number(argument)), 0);
+  // A total that is off by one is more likely a bug.
+  const noise = Math.max(1, added);
   let totals = isNumber(result) ? [Number(result)] : [];
   for (const add of adds.filter(({ type }) => type !== 'fail')) {
     const without = totals.map((total) => total - Number(add.argument));

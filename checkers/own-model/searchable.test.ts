@@ -11,6 +11,7 @@ import {
   type ModelByAnswers,
   type ModelBySteps,
 } from '../library.js';
+import { checkerVerdict } from '../testing/checker-verdict.js';
 
 type Call = readonly [f: string, value: unknown, result?: unknown];
 type Parts<S> = Omit<ModelByAnswers<S>, 'name' | 'operations'> | Omit<ModelBySteps<S>, 'name' | 'operations'>;
@@ -129,7 +130,8 @@ describe('a random model with several next states', () => {
           }),
         });
         const expected = hasOrder(history, 0, nexts);
-        expect(checkLinearizable(history, model, { explain: seed % 8 === 0 }).valid, `seed ${seed}`).toBe(expected);
+        const result = checkLinearizable(history, model, { explain: seed % 8 === 0, allowUnknown: true });
+        expect(checkerVerdict(result), `seed ${seed}`).toBe(expected);
         if (!expected) invalid++;
       }
       expect(invalid).toBeGreaterThan(CASES / 10);

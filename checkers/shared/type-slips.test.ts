@@ -117,7 +117,7 @@ describe('a client that changes the types of values is suspected:', () => {
     expect(valid).toBe(false);
     expect(report).toContain(expected);
     expect(report.split('does the client')).toHaveLength(2);
-    const { anomalies, explained } = checkLinearizable(script(...lines), model);
+    const { anomalies, explained } = checkLinearizable(script(...lines), model, { initial: null });
     expect(anomalies[0]?.message).toContain(expected);
     expect(explained.map(({ message }) => message)).toEqual(anomalies.map(({ message }) => message));
   });

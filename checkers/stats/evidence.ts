@@ -25,6 +25,8 @@ export interface Evidence {
   readonly missing: string | undefined;
   /** The same without the errors that caused it. Undefined if only some kinds of operation were never answered. */
   readonly lack: string | undefined;
+  /** Whether every operation succeeded, and the history proves nothing only because none of them reads. */
+  readonly lacksOnlyReads: boolean;
   /** Those of `unanswered` that were tried often enough to make the verdict unknown. */
   readonly untested: readonly Unanswered[];
   /** Number of operations that failed. They had no effect, so the checkers leave them out. */
@@ -64,7 +66,8 @@ export function evidenceIn(
     lack = 'nothing was read, so no answer could be wrong';
     missing = lack;
   }
-  return { unanswered, missing, lack, untested, failed, echoes };
+  const lacksOnlyReads = lack !== undefined && succeeded > 0 && succeeded === table.size;
+  return { unanswered, missing, lack, lacksOnlyReads, untested, failed, echoes };
 }
 
 /** How the operations of one name ended. */

@@ -11,6 +11,7 @@ import {
 import type { AnyModel } from '../linearizable/model.js';
 import { isTransactionModel } from '../linearizable/models/index.js';
 import { isSameState } from '../linearizable/state-ids.js';
+import { madePure } from '../own-model/purity.js';
 import { searchable } from '../own-model/searchable.js';
 import { builtInName, likelyTable } from '../meaning/index.js';
 import { isChangeName, TAKES } from '../meaning/terms.js';
@@ -74,14 +75,15 @@ function witnessOf(subject: Subject): Witness {
   const { initial } = subject;
   const byName = witnessByName(subject);
   if (subject.model === undefined) return byName;
-  const model = searchable(subject.model);
+  const isOwn = builtInName(subject.model) === '';
+  const model = isOwn ? searchable(subject.model, madePure(subject.model)) : subject.model;
   const start = model.init(initial);
   const name = builtInName(model);
   const leavesStart = ({ f, value }: Op, known: boolean, result?: unknown): boolean => {
     const next = model.step(start, { f: isTransactionModel(name) ? 'txn' : f, argument: value, known, result });
     return next === undefined || !isSameState(model, next, start);
   };
-  if (name === '') {
+  if (isOwn) {
     // Only its steps tell what the operations of a user's model do. It need not know those that failed.
     return {
       isWrite: (invoke) => isChangeName(invoke.f) || holdsOrThrows(() => leavesStart(invoke, false)),

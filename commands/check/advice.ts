@@ -4,19 +4,31 @@ import { callText } from '../../src/history/call-text.js';
 import { jsonOf } from '../../src/history/json.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
+import { untilAsync } from '../../src/time/deadline.js';
 import {
   asRenamed,
   FOREIGN_MODELS,
-  guessesAbout,
   hasKey,
   nounOf,
+  questioned,
   readsOnlyUnwritten,
+  startGuesses,
   withKeys,
   withoutKeys,
   type Guess,
+  type Inquiry,
   type Rewrite,
 } from '../../runner/registry/misreadings.js';
-import { fileModels, ownName, type JudgeLimits, type ModelRow } from '../../runner/registry/models.js';
+import {
+  beforePrinting,
+  fileModels,
+  MODELS,
+  ownName,
+  runAsync,
+  type JudgeLimits,
+  type ModelRow,
+  type TimedLimits,
+} from '../../runner/registry/models.js';
 import { EVENTUAL, UnknownPromise } from '../../runner/registry/promises.js';
 import { nearestName } from '../../runner/shared/suggest.js';
 import { andList, capitalized, orList, shellWord } from '../../runner/shared/text.js';
@@ -45,73 +57,71 @@ const MAX_INIT = 400;
 /** The tool's name before that of its model, as in `knossos-register`. */
 const TOOL_PREFIX = /^(knossos|elle|jepsen|porcupine|maelstrom)-/;
 
-/** Adds a question to an invalid result if a likely misunderstanding explains it, or advice to a mistyped one. */
+/** Withholds an invalid verdict that rests on a doubt. A verdict that stands gets advice, as far as time allows. */
 export async function withQuestion(
   result: CheckResult,
   history: ReadHistory,
   stated: Reading,
-  limits: JudgeLimits,
+  limits: TimedLimits,
 ): Promise<FileResult> {
-  // The steps of logs, lists and queries have only one interpretation, and are slow to rebuild.
-  const hasOneInterpretation = stated.row.isLog ?? stated.row.hasStatements ?? stated.row.transactions?.hasLists;
-  if (result.valid === false && hasOneInterpretation) return result;
   const trials = new Trials(history, limits, result.anomalies[0]);
+  const inquiry = inquiryOf(trials, history, stated);
+  const { result: final, question } = await runAsync(questioned(result, inquiry, limits));
+  if (question !== undefined) {
+    const { text, guess } = question;
+    const options = optionsOf(readingOf(guess, stated));
+    return { ...final, question: { text, options, ...(guess.edit && { edit: guess.edit }) } };
+  }
+  // Without real time, nothing was read "before" a write.
+  if (result.valid === false && (inquiry.hasFixedValues || history.table.hasTime === false)) return result;
+  const { deadline } = beforePrinting(limits, result.anomalies.length);
+  return (await untilAsync(deadline, () => withAdvice(result, trials, stated))) ?? result;
+}
+
+function inquiryOf(trials: Trials, { table, initial }: ReadHistory, stated: Reading): Inquiry {
+  const { row, promise } = stated;
+  const isOwnModel = MODELS[row.name] !== row;
+  return {
+    table,
+    model: row.name,
+    init: stated.init ?? (initial === undefined ? undefined : { value: initial }),
+    asRecorded: stated.asRecorded === true,
+    isOwnModel,
+    hasSeparateKeys: !isOwnModel && row.sequential !== undefined && !row.transactions && promise === undefined,
+    hasFixedValues: row.isLog ?? row.hasStatements ?? row.transactions?.hasLists ?? false,
+    operationAt: trials.operationAt,
+    check: (guess, operations, limits) => trials.check(readingOf(guess, stated), stated, operations, limits),
+    words: {
+      event: (index) => `event ${index}`,
+      remedy: (guess) => sentence([...(guess.edit ? [guess.edit] : []), ...changes(stated, readingOf(guess, stated))]),
+      initial: 'add --init null',
+      asRecorded: 'add --as-recorded',
+    },
+  };
+}
+
+/** Suggests other options for a mistyped result, and other names for operations that make no sense as they are. */
+async function withAdvice(result: CheckResult, trials: Trials, stated: Reading): Promise<FileResult> {
   if (result.reason?.kind === 'wrong-type') {
     const advice = (await remedy(trials, stated))?.text;
     return advice === undefined ? result : { ...result, reason: { ...result.reason, advice } };
   }
-  // Without real time, nothing was read "before" a write.
-  if (history.table.hasTime === false) return result;
-  const isNonsense = readsOnlyUnwritten(trials.sample, stated.row.name, stated.init?.value);
+  const { row, init } = stated;
+  const isNonsense = readsOnlyUnwritten(trials.sample, row.name, init?.value);
   const renamed = isNonsense ? await renamingRemedy(trials, stated, stated) : undefined;
-  if (renamed === undefined) return withFirstValidGuess(result, trials, stated);
-  const { row: _row, ...question } = renamed;
-  return { ...result, question };
-}
-
-/** Tries the likely misunderstandings, and asks about the first one without which the history is valid. */
-async function withFirstValidGuess(result: CheckResult, trials: Trials, stated: Reading): Promise<FileResult> {
-  const guesses = guessesAbout(trials.sample, stated.row.name, stated.init?.value);
-  let sampleShowsViolation = trials.isWhole;
-  for (const guess of guesses) {
-    const reading = readingOf(guess, stated);
-    const isRefuted = guess.rewrite === undefined && (await trials.failsOnKey(reading));
-    if (isRefuted) continue;
-    // Guesses from a sample cannot explain a violation that lies outside it.
-    sampleShowsViolation ||= (await trials.onSample(stated)).valid === false;
-    if (!sampleShowsViolation) return result;
-    const isValid = await isValidAs(reading, guess.rewrite, trials, stated);
-    if (isValid) return { ...result, question: questionOf(guess, stated, reading) };
+  if (renamed !== undefined) {
+    const { row: _row, ...question } = renamed;
+    return { ...result, question };
   }
-  const mayStartAtZero = guesses.some(({ init }) => init?.value === 0);
-  return mayStartAtZero && stated.row.transactions ? withInitAdvice(result) : result;
+  const starts = row.transactions && init?.value !== null ? startGuesses(trials.sample, row.name, init?.value) : [];
+  return starts.some((guess) => guess.init?.value === 0) ? withInitAdvice(result) : result;
 }
 
 /** The stated options with the changes of a guess. */
 function readingOf({ model, init, keyed }: Guess, stated: Reading): Reading {
-  const reading = { ...stated, row: fileModels[model ?? stated.row.name] ?? stated.row, keyed: keyed ?? stated.keyed };
+  const reading = { ...stated, row: fileModels[model ?? ''] ?? stated.row, keyed: keyed ?? stated.keyed };
   if (init === undefined) return reading;
   return { ...reading, init: init.value === undefined ? undefined : init };
-}
-
-/** Checks the sample first, and the whole history only if the sample leaves the answer open. */
-async function isValidAs(
-  reading: Reading,
-  rewrite: Rewrite | undefined,
-  trials: Trials,
-  stated: Reading,
-): Promise<boolean> {
-  const ofSample = await trials.onSample(reading, rewrite);
-  if (trials.isWhole) return ofSample.valid === true;
-  if (ofSample.error !== undefined || ofSample.valid === false) return false;
-  const ofWhole = await trials.onWhole(reading, stated, rewrite);
-  return ofWhole.valid === true;
-}
-
-function questionOf({ question, edit }: Guess, stated: Reading, reading: Reading): Question {
-  const edits = edit === undefined ? [] : [edit];
-  const text = `${question} ${sentence([...edits, ...changes(stated, reading)])} The history is then valid.`;
-  return { text, options: optionsOf(reading), ...(edit && { edit }) };
 }
 
 /** Reads of the initial value would hide what else is wrong with these transactions. */

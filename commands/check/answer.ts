@@ -3,7 +3,7 @@ import type { Answer } from '../../runner/shared/answer.js';
 import { resultAnswer } from '../../runner/shared/result-answer.js';
 import { plural } from '../../runner/shared/text.js';
 
-/** A likely misunderstanding of an invalid history. `options` and `edit` clear it up. */
+/** A likely misunderstanding behind a violation. `options` and `edit` clear it up. */
 export interface Question {
   /** The question and the remedy. */
   readonly text: string;

@@ -27,6 +27,7 @@ import type { CheckedFile, FileResult } from './answer.js';
 import { formatOf, inputName, knownOperations, unreadResult, warnOfTornLine, withMapOffer } from './history-input.js';
 import { footprintOf, type Footprint } from './kindred-files.js';
 import { Glimpse } from './map/glimpse.js';
+import type { Rereading } from './map/misread.js';
 import { mappedResult, mappingWarnings, placedError, placedResult } from './map/outcome.js';
 import { assertSessions, processWarnings } from './named-clients.js';
 import { ANY_ROW, readTable, type ReadOptions } from './read-table.js';
@@ -36,6 +37,7 @@ import { guaranteeOf, judgeAs, type ReadHistory, type Reading } from './reading.
 interface FileOptions extends ReadOptions {
   readonly model?: string | undefined;
   readonly level?: string | undefined;
+  readonly asRecorded?: boolean | undefined;
 }
 
 type WatchedOptions = FileOptions & { readonly glimpse: Glimpse };
@@ -125,6 +127,10 @@ async function readAndJudge(
   const { result } = judgement;
   if (mayBeMisread(result))
     await assertNotMisread(history, reading, options, beforePrinting(limits, result.anomalies.length));
+  if (places === undefined && result.valid === 'unknown' && result.question !== undefined) {
+    const { withLine } = await import('./map/lines.js');
+    return { ...judgement, result: await withLine(result, rereadingOf(history.name, reading, options, limits)) };
+  }
   if (places === undefined) return judgement;
   if (mapping === undefined) return { ...judgement, result: placedResult(result, places) };
   return { ...judgement, result: mappedResult(result, mapping), skipped: mapping.mapper.origins.skipped };
@@ -136,8 +142,8 @@ function unknownOutcomesIn({ outcome }: OpTable): number {
   return count;
 }
 
-function mayBeMisread({ valid, reason }: CheckResult): boolean {
-  return valid === false || reason?.kind === 'wrong-type';
+function mayBeMisread({ valid, reason, question }: FileResult): boolean {
+  return valid === false || question !== undefined || reason?.kind === 'wrong-type';
 }
 
 /** Throws a usage error if it turns out in time that the values of a history stand in another field. */
@@ -153,11 +159,13 @@ async function assertNotMisread(
   const hasFixedFields = table.isOfRun === true || table.hasTime === false;
   if (hasFixedFields) return;
   const { assertRightFields } = await import('./map/misread.js');
-  const timer = new ReadTimer(limits.deadline);
-  const again = { name, timer, isOperation: knownOperations(reading.row), ...formatOf(options) };
-  await assertRightFields({ ...history, name }, reading, { glimpse: options.glimpse, options: again }, limits).catch(
-    ifLate,
-  );
+  const rereading = rereadingOf(name, reading, options, limits);
+  await assertRightFields({ ...history, name }, reading, rereading, limits).catch(ifLate);
+}
+
+function rereadingOf(name: string, { row }: Reading, options: WatchedOptions, { deadline }: TimedLimits): Rereading {
+  const again = { name, timer: new ReadTimer(deadline), isOperation: knownOperations(row), ...formatOf(options) };
+  return { glimpse: options.glimpse, options: again };
 }
 
 /** Whether the value of `--model` is the path of a module. */
@@ -172,11 +180,11 @@ async function statedReading(
   limits: TimedLimits,
   context: CliContext,
 ): Promise<Reading> {
-  const { model, level, keyed, init } = options;
+  const { model, level, keyed, init, asRecorded } = options;
   const isOwn = model !== undefined && isModulePath(model);
   const ownRow = isOwn ? await (await import('./map/load.js')).loadModel(model) : undefined;
   try {
-    const reading = { row: ownRow ?? rowOf(source, model), promise: level, keyed, init };
+    const reading = { row: ownRow ?? rowOf(source, model), promise: level, keyed, init, asRecorded };
     // This throws if the model lacks the promise.
     guaranteeOf(reading);
     return reading;
@@ -264,9 +272,9 @@ async function judgeHistory(
   const { judged, evidence, result } = outcome;
   for (const warning of warningsAbout(judged, history)) notice(context, `faultline: ${prefix}${warning}`);
   if (!mayBeMisread(result)) return { result, table, evidence };
-  const left = beforePrinting(limits, result.anomalies.length);
-  const questioned = await advised(result, left, (advice) => advice.withQuestion(result, history, reading, left));
-  return { result: questioned, table, evidence };
+  // Loaded on demand: most histories are valid.
+  const { withQuestion } = await import('./advice.js');
+  return { result: await withQuestion(result, history, reading, limits), table, evidence };
 }
 
 /** Throws a usage error if the verdict depends on which of its two values a write has sent. */

@@ -45,19 +45,6 @@ function legendOf(clients: ReadonlyMap<string, number>): readonly string[] {
   return legend;
 }
 
-/** Turns valid into unknown if events of a client were left out. */
-export function unlessClientsLeftOut(result: CheckResult, { passedOver = [] }: OpTable): CheckResult {
-  const names = passedOver.filter(({ isClient }) => isClient).map(({ process }) => printable(process));
-  if (result.valid !== true || names.length === 0) return result;
-  const reason = {
-    kind: 'too-little-evidence',
-    brief: 'Some clients performed operations that no model knows.',
-    message: `events of ${names.slice(0, MAX_LISTED).join(', ')} are not checked`,
-    advice: 'Rename those operations to match the model, or remove them from the history if they change nothing.',
-  } as const;
-  return { ...result, valid: 'unknown', summary: `${reason.message}; without them: ${result.summary}`, reason };
-}
-
 /** The refusal of a check that needs the order of each client's operations. */
 export class UnknownSessions extends FaultlineError {
   /** Whether the check also depends on the order of different clients' operations. */

@@ -9,15 +9,14 @@ import { beforeDeadline, deadlineIn } from '../../src/time/deadline.js';
 import {
   assertOrdered,
   assertShapes,
-  evidenceIn,
   MODELS,
-  unjudgedWords,
-  unseenWrites,
+  runAsync,
+  weighed,
   type AnyModel,
-  type Evidence,
   type Guarantee,
   type JudgeLimits,
   type ModelRow,
+  type Weighed,
 } from '../../runner/registry/models.js';
 import {
   choicesAmong,
@@ -27,9 +26,7 @@ import {
   LINEARIZABLE,
   promiseName,
 } from '../../runner/registry/promises.js';
-import { plural } from '../../runner/shared/text.js';
 import type { Mapping, Places } from './map/outcome.js';
-import { unlessClientsLeftOut } from './named-clients.js';
 import { stepsOf } from './read-table.js';
 
 /** What the options of `check` say that a history is. */
@@ -39,6 +36,7 @@ export interface Reading {
   readonly promise?: string | undefined;
   readonly keyed?: boolean | undefined;
   readonly init?: { readonly value: unknown } | undefined;
+  readonly asRecorded?: boolean | undefined;
 }
 
 /** A history that has been read. */
@@ -68,15 +66,12 @@ export function guaranteeOf({ row, promise }: Reading): Guarantee & { readonly l
   throw usageError(`--promise ${level}: it does not apply to the model ${name}`, hint);
 }
 
-/**
- * Checks a history. `judged` is what the checkers say, before the evidence is weighed. Throws usage errors, and
- * OutOfTime if the checkers could not even begin.
- */
+/** Checks a history and weighs its evidence. Throws usage errors, and OutOfTime if the checkers could not begin. */
 export async function judgeAs(
   reading: Reading,
   history: ReadHistory,
   limits: JudgeLimits & { readonly explain?: boolean },
-): Promise<{ readonly result: CheckResult; readonly judged: CheckResult; readonly evidence: Evidence }> {
+): Promise<Weighed> {
   const { row, init } = reading;
   const { table, events = [] } = history;
   const { checkTable, checkers: checkerRefs } = guaranteeOf(reading);
@@ -86,23 +81,16 @@ export async function judgeAs(
   const models = [row.sequential, ...checkers.map(({ model }) => model)].filter((model) => model !== undefined);
 
   const { deadline = deadlineIn(limits.timeLimitMs) } = limits;
-  const evidence = beforeDeadline(deadline, () => {
-    assertFits(history, reading, models);
-    return evidenceIn(table, models, row.ignores);
-  });
+  beforeDeadline(deadline, () => assertFits(history, reading, models));
 
   const initial = init === undefined ? history.initial : init.value;
   const options = { ...limits, deadline, ...(initial !== undefined && { initial }) };
-  const check = () => checkTable?.(table, options) ?? byEvents?.checkEvents(checkers, events, table, options);
-  const judged = (await beforeDeadline(deadline, check)) as CheckResult;
-
+  const check = () =>
+    (checkTable?.(table, options) ?? byEvents?.checkEvents(checkers, events, table, options)) as Promise<CheckResult>;
+  const { readOnly, ignores } = row;
   const isPartial = (history.mapping?.mapper.origins.skipped ?? 0) > 0;
-  const subject = { ...row, model: models[0], initial, isPartial };
-  const unseen = judged.valid === true ? beforeDeadline(deadline, () => unseenWrites(table, subject)) : undefined;
   const leavesOutFailed = byEvents === undefined && row.transactions === undefined && row.sequential !== undefined;
-  const failed = leavesOutFailed ? evidence.failed : 0;
-  const weighedResult = weighed(judged, { ...evidence, missing: evidence.missing ?? unseen, failed });
-  return { result: unlessClientsLeftOut(weighedResult, table), judged, evidence };
+  return runAsync(weighed({ table, models, initial, readOnly, ignores, isPartial, leavesOutFailed }, deadline, check));
 }
 
 /** Throws a usage error if the values, the operations or the initial state do not fit the model. */
@@ -169,24 +157,4 @@ function assertBegins(value: unknown, model: AnyModel, { transactions }: ModelRo
       : 'Use any value for a register, a number for a counter, a string for a string, ' +
         'and an array of elements for a queue, stack, set or list.';
   throw usageError(`--init: ${json} is not a state of the model ${model.name}`, hint);
-}
-
-/** Turns valid into unknown if the history proves nothing, and adds the skipped operations to the summary. */
-function weighed(result: CheckResult, { missing, failed, echoes }: Evidence): CheckResult {
-  const provesNothing = result.valid === true && missing !== undefined;
-  const outcome = provesNothing ? unproven(result, missing) : result;
-  const verb = failed === 1 ? 'is' : 'are';
-  const failures = failed === 0 ? [] : [`${plural(failed, 'operation')} failed and ${verb} left out`];
-  return { ...outcome, summary: [outcome.summary, ...failures, ...unjudgedWords(echoes)].join('; ') };
-}
-
-function unproven(result: CheckResult, missing: string): CheckResult {
-  const reason = {
-    kind: 'too-little-evidence',
-    brief: 'The history proves nothing.',
-    message: missing,
-    advice: 'Record a history in which clients read, and each kind of operation succeeds at least once.',
-  } as const;
-  const withoutLevels = result.extent?.unit === 'transaction' && { extent: { unit: 'transaction' } };
-  return { ...result, valid: 'unknown', summary: `the history proves nothing: ${missing}`, reason, ...withoutLevels };
 }

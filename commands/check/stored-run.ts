@@ -49,6 +49,7 @@ interface CheckOptions extends FormatFlags {
   readonly json?: boolean | undefined;
   readonly verbose?: boolean | undefined;
   readonly init?: unknown;
+  readonly asRecorded?: boolean | undefined;
 }
 
 /**
@@ -115,7 +116,7 @@ export async function checkRun(
 }
 
 /** Rejects options that would have no effect on a stored run. */
-function assertOfRuns({ init, format, map, keyed, order }: CheckOptions, path: string): void {
+function assertOfRuns({ init, format, map, keyed, asRecorded, order }: CheckOptions, path: string): void {
   if (init !== undefined) {
     const hint = "Remove --init, or add --model to check only the run's history.";
     throw usageError(`--init: ${path} is a stored run, whose workload defines the initial values`, hint);
@@ -125,6 +126,7 @@ function assertOfRuns({ init, format, map, keyed, order }: CheckOptions, path: s
   if (format !== undefined) throw refusal('--format');
   if (map !== undefined) throw refusal('--map');
   if (keyed === true) throw refusal('--keyed');
+  if (asRecorded === true) throw refusal('--as-recorded');
   if (order !== undefined) throw refusal('--order');
 }
 

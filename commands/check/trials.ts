@@ -17,47 +17,43 @@ export type Outcome = Partial<CheckResult> & { readonly error?: unknown };
 
 /** Checks a history with other options than the user's. It reuses the table, as standard input cannot be reread. */
 export class Trials {
-  readonly sample: readonly Operation[];
-  readonly isWhole: boolean;
-  /** The part of the sample that is about the finding's key. */
-  readonly #ofKey: readonly Operation[];
+  readonly operationAt: (row: number) => Operation;
   readonly #history: ReadHistory;
   readonly #limits: JudgeLimits;
   readonly #clock = realClock();
-  readonly #operationAt: (row: number) => Operation;
+  readonly #finding: Anomaly | undefined;
+  #sample: readonly Operation[] | undefined;
 
   constructor(history: ReadHistory, limits: JudgeLimits, finding?: Anomaly) {
     const { table, events } = history;
     this.#history = history;
     this.#limits = limits;
+    this.#finding = finding;
     // A table drops the marks of final reads, and usually times and nodes.
     const whole = (event: Op): Op => ({ ...(events?.[event.index] ?? event), process: event.process });
-    this.#operationAt = (row) => {
+    this.operationAt = (row) => {
       const { invoke, completion } = table.operation(row);
       return { invoke: whole(invoke), ...(completion && { completion: whole(completion) }) };
     };
-    this.sample = sampleOf(table, finding, this.#operationAt);
-    this.isWhole = this.sample.length === table.size;
-    this.#ofKey = finding?.key === undefined ? [] : this.sample.filter(({ invoke }) => invoke.key === finding.key);
+  }
+
+  get sample(): readonly Operation[] {
+    return (this.#sample ??= sampleOf(this.#history.table, this.#finding, this.operationAt));
+  }
+
+  get isWhole(): boolean {
+    return this.sample.length === this.#history.table.size;
   }
 
   all(): readonly Operation[] {
     return this.isWhole
       ? this.sample
-      : this.#inTime(() => Array.from(this.#history.table.f, (_, row) => this.#operationAt(row)));
+      : this.#inTime(() => Array.from(this.#history.table.f, (_, row) => this.operationAt(row)));
   }
 
   onSample(reading: Reading, rewrite?: Rewrite): Promise<Outcome> {
     const build = (): ReadHistory => this.#built(reading, rewrite?.(this.sample) ?? this.sample);
     return this.#judge(reading, build, this.isWhole ? 2 * SHARE : SHARE);
-  }
-
-  /** Whether the finding's key is still invalid by itself. Among many keys, this refutes a guess most cheaply. */
-  async failsOnKey(reading: Reading): Promise<boolean> {
-    const { sequential, transactions } = reading.row;
-    const isPart = this.#ofKey.length > 0 && this.#ofKey.length < this.sample.length;
-    if (!isPart || sequential === undefined || transactions !== undefined) return false;
-    return (await this.#judge(reading, () => this.#built(reading, this.#ofKey), SHARE)).valid === false;
   }
 
   /** With a `share` of 0, this only finds out whether the history is refused. */
@@ -67,6 +63,21 @@ export class Trials {
       return this.#built(reading, rewrite?.(this.all()) ?? this.all());
     };
     return this.#judge(reading, build, share);
+  }
+
+  /** Checks these operations, or else all, within limits of their own. Throws what `judgeAs` does. */
+  async check(
+    reading: Reading,
+    stated: Reading,
+    operations: readonly Operation[] | undefined,
+    { deadline = deadlineIn(Infinity), ...limits }: JudgeLimits,
+  ): Promise<CheckResult> {
+    const build = (): ReadHistory => {
+      if (operations === undefined && this.#hasTableFor(reading, stated)) return this.#history;
+      return this.#built(reading, operations ?? Array.from(this.#history.table.f, (_, row) => this.operationAt(row)));
+    };
+    const history = beforeDeadline(deadline, build);
+    return (await judgeAs(reading, history, { ...limits, deadline, explain: false })).result;
   }
 
   /** Whether the table, which was built for `stated`, is all that another reading needs. */

@@ -61,6 +61,11 @@ const OPTIONS = {
   format: formatOption,
   map: mapOption,
   keyed: keyedOption,
+  asRecorded: option({
+    flag: '--as-recorded',
+    help: 'trust the outcome of an operation even if its error contradicts it, and never take a pair for [key value]',
+    parse: flag,
+  }),
   order: orderOption,
   join: option({
     flag: '--join',

@@ -1,4 +1,5 @@
 /** What a record says about the outcome of its operation: by a word such as `aborted`, by flags, and by its error. */
+import { reportsError } from '../../src/history/answered.js';
 import type { OpType } from '../../src/history/op.js';
 import { errorOf, MAY_FIND_NOTHING, READS } from './broker-fields.js';
 
@@ -49,8 +50,6 @@ const FLAG_CLAIMS: Readonly<Record<Flag, readonly [Claim, Claim]>> = {
 const PUNCTUATION = /[\W_]/g;
 /** Errors that say that nothing is there, without their punctuation: `ErrNoKey`, `key not found`, `queue is empty`. */
 const NOTHING_THERE = /^(err)?(key|queue(is)?)?(notfound|doesnotexist|empty|no(such)?(key|element))$/;
-/** What programs put in the place of an error after a success: `OK`, `<nil>`, `NO_ERROR`, `ErrNone`, 0. */
-const NO_ERROR = /^(err(or)?|status|k)?(ok|okay|success(ful)?|none|nil|null|undefined|noerr(or)?)$|^(0|false)$/;
 /** Errors with which a database aborts a transaction. 40001 and 40P01 are their SQLSTATE codes. */
 const ABORT = /serialization.?failure|could not serialize|deadlock|conflict|\b40(001|P01)\b|^abort(ed)?\s*$/i;
 
@@ -110,10 +109,7 @@ function claimOf(name: string, value: unknown): Claim | undefined {
 /** Whether the field for an error reports one. It may also be empty, or have a word for "no error". */
 export function isError(field: unknown): boolean {
   const error = errorOf(field);
-  if (error === undefined) return false;
-  // In Maelstrom, the code 0 comes with a text and is a timeout.
-  const word = error.code === '0' ? error.message || error.code : error.code;
-  return !NO_ERROR.test(bare(word));
+  return error !== undefined && reportsError(error);
 }
 
 /** The outcome of an operation named `f` that has returned. An error leaves it open, unless its meaning is certain. */

@@ -4,6 +4,7 @@ import type { Limits } from '../../checkers/shared/budget.js';
 import type { Deadline } from '../../src/time/deadline.js';
 
 export { checkHistory } from '../../checkers/check-history.js';
+export { weighed, type Weighed } from '../../checkers/judgment/weighing.js';
 export type { AnyModel } from '../../checkers/linearizable/model.js';
 export { models, ownName, TRANSACTION_MODELS } from '../../checkers/linearizable/models/index.js';
 export {
@@ -18,8 +19,8 @@ export {
 export { assertOrdered } from '../../checkers/misreading/sets.js';
 export { assertShapes } from '../../checkers/misreading/shapes.js';
 export { beforePrinting, outOfTime, UNEXPLAINED } from '../../checkers/shared/budget.js';
-export { evidenceIn, unjudgedWords, type Evidence } from '../../checkers/stats/evidence.js';
-export { unseenWrites } from '../../checkers/stats/unseen-writes.js';
+export { runAsync } from '../../checkers/shared/stages.js';
+export type { Evidence } from '../../checkers/stats/evidence.js';
 
 /** What a file can be checked as: the built-in models, and the workloads of the loaded plug-ins. */
 export const fileModels: Record<string, ModelRow> = { ...MODELS };

@@ -33,6 +33,9 @@ const FAILURE =
 /** Generic error codes, for which the message is examined instead. */
 const VAGUE_CODE = /^(err(or)?|exception|fail(ed|ure)?)$/i;
 
+/** What programs put in the place of an error after a success: `OK`, `<nil>`, `NO_ERROR`, `ErrNone`, 0. */
+const NO_ERROR = /^(err(or)?|status|k)?(ok|okay|success(ful)?|none|nil|null|undefined|noerr(or)?)$|^(0|false)$/;
+
 /** Starts the message of a refusal whose code does not show that it is one. */
 const REFUSED = 'the operation was refused';
 
@@ -66,6 +69,13 @@ export function isDeclaredRefusal(error: OpError | undefined): boolean {
 export function asRefusal(f: string, error: OpError): OpError {
   if (isRefusal(f, error)) return error;
   return { code: error.code, message: error.message === undefined ? REFUSED : `${REFUSED}: ${error.message}` };
+}
+
+/** Whether an error reports one. It may also be a word for "no error". */
+export function reportsError({ code, message }: OpError): boolean {
+  // In Maelstrom, the code 0 comes with a text and is a timeout.
+  const word = code === '0' ? message || code : code;
+  return !NO_ERROR.test(word.toLowerCase().replace(/[\W_]/g, ''));
 }
 
 /** Whether the code or the message of an error blames the transport or the server. */

@@ -121,7 +121,7 @@ async function firstCalls({ glimpse, options }: Rereading, map: string | undefin
   return paired(events, sources);
 }
 
-const AS_WRITTEN = { name: '', map: (record: unknown) => record };
+export const AS_WRITTEN = { name: '', map: (record: unknown) => record };
 
 function paired(events: readonly MappedOp[], sources: readonly SourceRecord[]): Call[] {
   const exact = new Map(sources.map(({ data }) => [data, withoutBigints(data)]));

@@ -112,8 +112,10 @@ it('gives the verdicts of the library, also where times are equal', BOTH_TIERS, 
       const data = f === 'write' ? { value: n } : { result: random.int(2) };
       return { process: random.int(2), f, ...data, start, end: start + random.int(3) };
     });
-    const { valid } = checkLinearizable(records, 'register');
-    expect((await check(lines(records), 'register')).code, lines(records)).toBe(valid === true ? 0 : 1);
+    const { valid } = checkLinearizable(records, 'register', { initial: null });
+    expect((await check(lines(records), 'register', '--init', 'null')).code, lines(records)).toBe(
+      valid === true ? 0 : 1,
+    );
     verdicts.add(valid);
   }
   expect(verdicts).toEqual(new Set([true, false]));

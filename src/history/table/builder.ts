@@ -2,7 +2,7 @@ import { FaultlineError } from '../../errors.js';
 import type { Discrepancy, Invoked } from '../completions.js';
 import { pairingError } from '../pairing.js';
 import { isRunnerNote } from '../notes.js';
-import { type Key, type Op, type OpType, type ProcessId, isClientOp, type Operation } from '../op.js';
+import { type Key, type Op, type OpError, type OpType, type ProcessId, isClientOp, type Operation } from '../op.js';
 import { doubled } from '../transactions/pairs.js';
 import { placeOfSet, type SetUse } from '../unordered.js';
 import type { Circumstances } from './circumstances.js';
@@ -43,6 +43,7 @@ export class TableBuilder {
   readonly names: string[] = [];
   readonly keys: (Key | undefined)[] = [];
   readonly #ignoredFields = new Set<string>();
+  readonly #errorsOfSuccesses = new Map<number, OpError>();
   readonly #sets: SetUse[] = [];
   readonly #otherWrites: OtherWrite[] = [];
   /** Set it before the first event to keep times, nodes and the events of other processes. */
@@ -141,6 +142,7 @@ export class TableBuilder {
       return;
     }
     if (error !== undefined) this.ignore('error');
+    if (error !== undefined && type === 'ok') this.#errorsOfSuccesses.set(op.index, error);
     this.#noteSet(op);
     this.addValue(op, process);
   }
@@ -266,6 +268,7 @@ export class TableBuilder {
       strays: this.strays ?? 0,
       isOfRun: this.#isOfRun,
       ignoredFields: [...this.#ignoredFields],
+      errorsOfSuccesses: this.#errorsOfSuccesses,
       sets: this.#sets,
       otherWrites: this.#otherWrites,
       hasTime: this.#hasTime,

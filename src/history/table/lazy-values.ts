@@ -1,7 +1,7 @@
 import type { Op, Operation } from '../op.js';
 import { TableBuilder } from './builder.js';
 import type { OpTable } from './op-table.js';
-import type { Draft } from './rows.js';
+import { errorIn, type Draft } from './rows.js';
 
 const VALUE_COLUMNS = ['values', 'argument', 'argument2', 'result', 'result2'] as const;
 
@@ -34,7 +34,7 @@ export function withLazyValues(bare: OpTable, valueAt: (event: number) => unknow
     if (completion !== undefined) completion.value = completion.type === 'ok' ? valueAt(2 * row + 1) : invoke.value;
     return made;
   };
-  return withLazyColumns({ ...bare, operation });
+  return withLazyColumns({ errorOf: (row) => errorIn(bare, row), ...bare, operation });
 }
 
 /** A copy of a table that computes its columns of values from its operations, when they are first used. */

@@ -43,6 +43,8 @@ export interface OpTable {
   readonly isOfRun?: boolean;
   /** The fields of the clients' events in a file that were not read. */
   readonly ignoredFields?: readonly string[];
+  /** The errors of the completions that are `ok` nevertheless, by their index. */
+  readonly errorsOfSuccesses?: ReadonlyMap<number, OpError>;
   /** For each name of an operation, the first events in a file whose values have sets. */
   readonly sets?: readonly SetUse[];
   /** The number of operations that belong to no session, because their client is unknown or had another open. */
@@ -59,6 +61,8 @@ export interface OpTable {
   readonly answeredBy?: (row: number) => string | undefined;
   /** The node that a row's process was given. Only together with `times`. */
   readonly sentTo?: (row: number) => string | undefined;
+  /** The error of a row, if the columns of values would have to be computed to tell. */
+  readonly errorOf?: (row: number) => OpError | undefined;
   /** Returns a row as an Operation, for display. */
   operation(row: number): Operation;
 }

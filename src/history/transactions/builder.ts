@@ -129,7 +129,7 @@ export function storedSteps(table: OpTable): Transactions | undefined {
   return built?.malformed.size === 0 ? built.steps.of(table) : undefined;
 }
 
-/** Like `transactionsOf`, for operations in memory. */
-export function transactionsIn(operations: readonly Operation[], options: TransactionOptions): Transactions {
-  return transactionsOf(tableBy(new TransactionBuilder(options, operations.length), operations), options);
+/** Like `tableOf`, but keeps the values as the steps of transactions. */
+export function transactionTableOf(operations: readonly Operation[], options: TransactionOptions): OpTable {
+  return tableBy(new TransactionBuilder(options, operations.length), operations);
 }
