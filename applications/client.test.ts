@@ -386,6 +386,13 @@ describe('a large integer', () => {
     expect(seen).toEqual([2, true, true, false, true, BigInt(SECOND), 0.1]);
   });
 
+  it.each([FIRST, '5000000000000000000'])('is not added to a number in a rule: %s', async (amount) => {
+    const always: AppTest['always'] = (total: number) => total + 1 > total;
+    const { call, test } = await client(() => [200, amount], { always, ...acting((api) => api.post('/a')) });
+    const round = [await call(), await call('read')];
+    expect(() => failureIn(test, round, 5000)).toThrow('BigInt');
+  });
+
   it('goes back to the server unchanged', async () => {
     const act: Action = async (api) => {
       const [id] = ((await api.get('/a')) as Ids).ids;

@@ -1,10 +1,12 @@
 /** Valid and invalid uses of faultline/checkers. tests/library.slow.test.ts compiles them against the built types. */
 import {
+  anyOf,
   checkIsolation,
   checkLinearizable,
   checkPromise,
   defineModel,
   registerModel,
+  wrong,
   type Explained,
   type HistoryEvent,
   type HistoryOperation,
@@ -21,6 +23,16 @@ const light: Model<boolean> = defineModel({
   operations: { toggle: 'null -> whether it is on' },
   init: () => false,
   apply: (on: boolean) => ({ state: !on, result: !on }),
+});
+
+export const die: Model<number> = defineModel<number>({
+  name: 'die',
+  operations: { roll: 'null -> null', look: 'null -> the side' },
+  init: () => 1,
+  step(side, { f, known, result }) {
+    if (f === 'roll') return anyOf([1, 2, 3, 4, 5, 6]);
+    return !known || result === side ? side : wrong(`it shows ${side}`);
+  },
 });
 
 export const valid: Verdict = checkLinearizable(events, light, { initial: true }).valid;

@@ -134,6 +134,13 @@ describe('the quick bundle', () => {
       expect(stderr).not.toContain('esm/hooks');
     });
 
+    it('gives it anyOf and wrong without the main bundle', async () => {
+      const source = sourceOf("() => anyOf([wrong('nothing may be read')])");
+      const { stdout, stderr } = await run('refusing.mjs', source.replace('defineModel', 'anyOf, defineModel, wrong'));
+      expect(stdout).toMatch(/INVALID .*nothing may be read/);
+      expect(stderr).not.toContain('dist/bundle');
+    });
+
     it.each([
       ['malformed.mjs', '(state) => {{', 'Fix this syntax error.'],
       ['throwing.mjs', '(state) => state.nothing', 'throwing.mjs:3'],
