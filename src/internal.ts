@@ -147,5 +147,5 @@ export type { ChildDeath, ChildWatchRequest } from './control/cluster.js';
 export { mapLeaves } from './history/data.js';
 export { ExactNumber } from './history/exact-number.js';
 export { isBigintError, isLargeDouble, LargeIntegers, USE_BIGINT } from './history/large-integer.js';
-export { hasExactKey, type Answer } from './plugin/define-model.js';
+export { hasExactKey, type Answer, type Seen } from './plugin/define-model.js';
 export { isMarked, reasonsIn, statesIn } from './plugin/next-states.js';

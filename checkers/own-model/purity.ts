@@ -1,6 +1,6 @@
 /** Keeps a model that modifies its input from spoiling the states and operations that a search goes back to. */
 import { FaultlineError, notData, type ModelByAnswers } from '../../src/index.js';
-import { copyOf, isSameValue } from '../../src/internal.js';
+import { copyOf, isSameValue, type Seen } from '../../src/internal.js';
 import type { AnyModel, ModelOp } from '../linearizable/model.js';
 import { structureOf } from './structure.js';
 import { attempt, withStep } from './watch.js';
@@ -10,7 +10,7 @@ const PROBES = 300;
 const SAMPLE = 64;
 
 type Input = Pick<ModelOp, 'f' | 'argument'>;
-type Transition<O, R> = (state: unknown, op: O) => R;
+type Transition<O, R> = (state: unknown, op: O, seen?: Seen) => R;
 
 /**
  * Once the model is seen to modify plain data, it gets only copies. Its functions throw a usage error if that comes too
@@ -30,9 +30,9 @@ export function madePure(model: AnyModel): AnyModel {
   }
 
   function guarded<O extends Input, R>(transition: Transition<O, R>): Transition<O, R> {
-    return (state, op) => {
+    return (state, op, seen) => {
       if (!modifies) examine(transition, state, op);
-      return modifies ? transition(copyOf(state), withCopiedArgument(op)) : transition(state, op);
+      return modifies ? transition(copyOf(state), withCopiedArgument(op), seen) : transition(state, op, seen);
     };
   }
 

@@ -18,7 +18,7 @@ export function refusalLoophole(watch: Watch): Loophole | undefined {
     },
     cause: `the function step of the model ${model.name} returned ${listOf(noes)}, which counts as the next state`,
     advice:
-      'Return undefined from step if the operation is impossible, and otherwise only the next state. If that is ' +
+      'Return wrong(reason) or undefined from step if the operation is impossible, and otherwise only the next state. If that is ' +
       'the state, put it into an object, such as { value }.',
   };
 }

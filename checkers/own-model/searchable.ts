@@ -26,16 +26,16 @@ const STATES_SHOWN = 8;
 /** `used` is the model as it was `written`, or a copy with a `step` that watches or corrects it. */
 export function searchable(written: AnyModel, used = written): AnyModel {
   const builtIns = Object.values(models);
-  if (builtIns.some(({ step }) => step === written.step)) return used;
+  if (builtIns.some((other) => other.step === written.step)) return used;
   const { name } = used;
   const inputs = new ExactInputs();
-  const keyIsHash = !hasExactKey(written) && !builtIns.some(({ key }) => key === written.key);
+  const keyIsHash = !hasExactKey(written) && !builtIns.some((other) => other.key === written.key);
   const keyed = { key, keyIsHash };
 
   function key(state: unknown): string {
     if (state instanceof Several) return state.key;
     // A model that was not made by defineModel may return a number.
-    const text = String(used.key(state) as unknown);
+    const text = String((used as { key(state: unknown): unknown }).key(state));
     assertExactState(name, state, text);
     return text;
   }

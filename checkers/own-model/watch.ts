@@ -1,6 +1,6 @@
 /** Observes what a user's model does during a check, and keeps samples with which it can be probed afterward. */
 import type { ModelByAnswers } from '../../src/index.js';
-import { isMarked, statesIn, type Answer } from '../../src/internal.js';
+import { isMarked, statesIn, type Answer, type Seen } from '../../src/internal.js';
 import type { AnyModel, ModelOp } from '../linearizable/model.js';
 import { StateIds } from '../linearizable/state-ids.js';
 
@@ -9,6 +9,10 @@ export type Applied = Answer<unknown>;
 
 /** A value that many programs return to say no, but that faultline takes for the next state. */
 export type No = 'false' | 'null';
+
+interface Reporting {
+  step(state: unknown, op: ModelOp, seen: Seen): unknown;
+}
 
 const MAX_STATES = 24;
 /** A model may stay in a few states forever, and a key takes long to compute. */
@@ -68,6 +72,11 @@ export class Watch {
   readonly #calls = new Map<string, ModelOp[]>();
   readonly #ids: StateIds;
   #compared = 0;
+  /** What `apply` returned during the latest step, if that has been reported. It spares a second call. */
+  #answer: Parameters<Seen>[0];
+  readonly #seen: Seen = (answer) => {
+    this.#answer = answer;
+  };
 
   constructor(model: AnyModel, initial: unknown) {
     this.model = model;
@@ -94,7 +103,8 @@ export class Watch {
   }
 
   #step(state: unknown, op: ModelOp): unknown {
-    const next = this.model.step(state, op);
+    this.#answer = undefined;
+    const next = (this.model as Reporting).step(state, op, this.#seen);
     keep(this.#calls, op.f, op);
     if (isRefusal(next)) {
       this.hasRefused = true;
@@ -115,7 +125,8 @@ export class Watch {
   #noteResult(state: unknown, op: ModelOp): void {
     const hasAnswer = (op.result ?? null) !== null;
     if (!hasAnswer) return;
-    if (this.apply(state, op)?.result === undefined) keep(this.unchecked, op.f, op);
+    const answer = this.#answer === undefined || isMarked(this.#answer) ? this.apply(state, op) : this.#answer;
+    if (answer?.result === undefined) keep(this.unchecked, op.f, op);
     else this.answered.add(op.f);
   }
 

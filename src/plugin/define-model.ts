@@ -32,6 +32,9 @@ export interface Answer<S> {
   readonly result?: unknown;
 }
 
+/** The `step` that is made from `apply` takes this as a third argument, and passes it what `apply` has returned. */
+export type Seen = (answer: NextState<Answer<unknown>>) => void;
+
 /** A model written like a sequential implementation, where each operation has one possible result in each state. */
 export interface ModelByAnswers<S> extends ModelParts<S> {
   /**
@@ -74,7 +77,7 @@ export function defineModel<S>(parts: ModelByAnswers<S> | ModelBySteps<S>): Sequ
     ...parts,
     description: parts.description ?? name,
     key: Object.assign(key, { [EXACT]: parts.key === undefined || hasExactKey(parts) }),
-    ...('apply' in parts && { step: (state: S, op: ModelOp) => stepBy(parts, state, op) }),
+    ...('apply' in parts && { step: (state: S, op: ModelOp, seen?: Seen) => stepBy(parts, state, op, seen) }),
   };
   // The checker resolves `anyOf` and `wrong` before it searches.
   return assertModel(model as SequentialModel<S>);
@@ -85,8 +88,9 @@ export function hasExactKey(model: { readonly key?: unknown }): boolean {
   return Reflect.get(Object(model.key) as object, EXACT) === true;
 }
 
-function stepBy<S>(parts: ModelByAnswers<S>, state: S, op: ModelOp): NextState<S> {
+function stepBy<S>(parts: ModelByAnswers<S>, state: S, op: ModelOp, seen?: Seen): NextState<S> {
   const answer = parts.apply(state, { f: op.f, argument: op.argument }) ?? undefined;
+  seen?.(answer);
   if (!isMarked(answer)) return answer === undefined ? undefined : stateAfter(parts.name, answer, op);
   const states = statesIn(answer).map((one) => stateAfter(parts.name, one, op));
   return anyOf([...states, ...reasonsIn(answer).map(wrong)]);
