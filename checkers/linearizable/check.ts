@@ -24,10 +24,11 @@ import {
 import { typeSlips } from '../shared/type-slips.js';
 import { listOf } from '../shared/words.js';
 import { ignoredResults, Objects, resultsOf, type ObjectHistory } from './object-history.js';
-import { inOrder, Judge, type CheckOptions, type Judged, type KeyFinding } from './judge.js';
+import { inOrder, Judge, type CheckOptions, type Inquiry, type Judged, type KeyFinding } from './judge.js';
 import type { AnyModel } from './model.js';
 import { modelOf, models } from './models/index.js';
 import { plainProver, type PlainProver } from './plain-prover.js';
+import { Searches } from './searches.js';
 import { assertOperations } from './validate.js';
 
 /** Like checkTable, but takes the operations as objects. */
@@ -42,8 +43,8 @@ export function checkOperations(
 /**
  * Checks a history against a model. Linearizability is local (Herlihy & Wing), so each key is checked separately. A
  * plain search proves most short keys valid. Of the rest, keys with unique written values use the linear register
- * algorithm or the model's own algorithm. The others are searched, smallest first. Throws FaultlineError (usage) for an
- * unknown model or operation. `clock` measures the time limit and defaults to real time.
+ * algorithm or the model's own algorithm. The others are searched in turns, smallest first. Throws FaultlineError (usage)
+ * for an unknown model or operation. `clock` measures the time limit and defaults to real time.
  */
 export function checkTable(
   table: OpTable,
@@ -147,7 +148,7 @@ class Parts {
       const budget = atMost(this.#budget, TRIAL_MS);
       const trial = new Judge(this.#objects.table, this.#model, { ...this.#options, explain: false }, budget);
       for (let next = this.#hard.at(-1); next !== undefined; next = this.#hard.at(-1)) {
-        const judged = trial.bySearch(next.history);
+        const judged = trial.bySearch({ history: next.history });
         if (judged.limit !== undefined) break;
         this.#add(judged.finding.valid === false ? this.#judge.explain(next.history) : judged);
         this.#hard.pop();
@@ -168,12 +169,7 @@ class Parts {
 
   /** Searches the objects that are left, and sums up. */
   result(): CheckResult {
-    if (this.#hard.length > 0) {
-      this.#stage(() => {
-        for (let next = this.#hard.pop(); next !== undefined && !this.#isCut; next = this.#hard.pop())
-          this.#add(this.#judge.bySearch(next.history, this.#prover?.reached.get(next.key)));
-      });
-    }
+    if (this.#hard.length > 0) this.#search();
     const { table } = this.#objects;
     const withTypes = (): readonly Judged[] => {
       const slips = typeSlips(table, this.#options.initial, this.#model.isOwn);
@@ -186,6 +182,19 @@ class Parts {
       keys,
       ...(this.#isCut && { cut: outOfTime(this.#budget.timeMs).reason }),
     });
+  }
+
+  #search(): void {
+    const searches = new Searches(this.#judge, this.#budget);
+    this.#stage(() => searches.run(this.#inquiries(), this.#hard.length, (judged) => this.#add(judged)));
+    for (const judged of searches.waiting.values()) this.#add(judged);
+  }
+
+  /** Hands out the objects that are left, for as long as there is time. */
+  *#inquiries(): Generator<Inquiry> {
+    for (let next = this.#hard.pop(); next !== undefined && !this.#isCut; next = this.#hard.pop()) {
+      yield { history: next.history, reached: this.#prover?.reached.get(next.key) };
+    }
   }
 
   /** Runs a loop over keys. If it is interrupted, what it has judged and proved so far stands. */

@@ -63,43 +63,83 @@ const PREFIX_MS = 5000;
 const SHORTEST_PIECE = 32;
 const LONGEST_PIECE = 2048;
 
+/** Decides one object in a single turn. See Decider. */
+export function decide(history: ObjectHistory, context: Context, budget: Budget, explain = true): Decision {
+  return new Decider(history, context).run(budget, explain ? { budget } : undefined);
+}
+
+/** How to explain a violation. `onInvalid` is called first. */
+export interface Explaining {
+  readonly budget: Budget;
+  readonly onInvalid?: () => void;
+}
+
 /**
  * Decides one object by search, with look-ahead if the model supports it. When the search stalls, it tries pieces of
- * the history in isolation. This refutes most invalid histories locally, however long they are. `onInvalid` is
- * called before the proof is explained.
+ * the history in isolation. This refutes most invalid histories locally, however long they are.
  */
-export function decide(
-  history: ObjectHistory,
-  context: Context,
-  budget: Budget,
-  explain = true,
-  onInvalid?: () => void,
-): Decision {
-  const classified = classify(history, context.kinds);
-  const whole = { begin: 0, end: history.positions };
-  const line = layOut(classified, whole);
-  const search = new Search(line, context.kinds, context.states, [startOf(context)], true);
-  const completions = line.returns.length;
-  for (let patience = FIRST_PATIENCE; ; patience *= LATER_PATIENCE) {
-    const outcome = search.run(budget, patience);
-    const progress = { visited: search.visited, completions, ordered: search.deepest };
-    if (outcome === 'valid') return { ...progress, ordered: completions, valid: true };
-    if (isLimit(outcome))
-      return { ...progress, valid: 'unknown', limit: outcome, obstacle: obstacleOf(search, line, classified) };
-    const blocked = line.op[line.returns[search.deepest] as number] as number;
-    const around = (history.ret[blocked] as number) + 1;
-    let piece: Piece | undefined;
-    if (outcome === 'invalid') {
-      if (!explain) return { ...progress, valid: false, stuck: undefined };
-      onInvalid?.();
-      piece = impossiblePiece(classified, context, around, patience, budget) ?? whole;
-    } else {
-      piece = impossiblePiece(classified, context, around, patience, budget);
-      if (piece === undefined) continue;
-      onInvalid?.();
+export class Decider {
+  readonly history: ObjectHistory;
+  readonly #context: Context;
+  readonly #classified: Classified;
+  readonly #line: Timeline;
+  readonly #search: Search;
+  #patience = FIRST_PATIENCE;
+  /** Set while the search has stalled, and pieces are being tried. */
+  #pieces: Pieces | undefined;
+
+  constructor(history: ObjectHistory, context: Context) {
+    this.history = history;
+    this.#context = context;
+    this.#classified = classify(history, context.kinds);
+    this.#line = layOut(this.#classified, { begin: 0, end: history.positions });
+    this.#search = new Search(this.#line, context.kinds, context.states, [startOf(context)], true);
+  }
+
+  /** The memory of its searches, apart from the states. */
+  get bytes(): number {
+    return this.#search.bytes + (this.#pieces?.bytes ?? 0);
+  }
+
+  /** Searches until it reaches a verdict or a limit of `turn`. After a limit, call it again to resume. */
+  run(turn: Budget, explaining?: Explaining): Decision {
+    for (; ; this.#patience *= LATER_PATIENCE) {
+      if (this.#pieces === undefined) {
+        const outcome = this.#search.run(turn, this.#patience);
+        if (outcome === 'valid') return { ...this.#progress(), ordered: this.#line.returns.length, valid: true };
+        if (outcome === 'invalid') return this.#refuted(explaining);
+        if (isLimit(outcome)) return this.#undecided(outcome);
+        this.#pieces = this.#piecesAtObstacle();
+      }
+      const piece = this.#pieces.impossible(turn);
+      if (piece !== undefined) return this.#refuted(explaining, piece);
+      if (expired(turn)) return this.#undecided('time');
+      this.#pieces = undefined;
     }
-    const stuck = explain ? stuckAt(classified, context, piece, budget, { search, line }) : undefined;
-    return { ...progress, ordered: stuck?.steps ?? search.deepest, valid: false, stuck };
+  }
+
+  #progress(): Pick<Decision, 'visited' | 'completions' | 'ordered'> {
+    return { visited: this.#search.visited, completions: this.#line.returns.length, ordered: this.#search.deepest };
+  }
+
+  #undecided(limit: Limit): Decision {
+    const obstacle = obstacleOf(this.#search, this.#line, this.#classified);
+    return { ...this.#progress(), valid: 'unknown', limit, obstacle };
+  }
+
+  #piecesAtObstacle(): Pieces {
+    const blocked = this.#line.op[this.#line.returns[this.#search.deepest] as number] as number;
+    return new Pieces(this.#classified, this.#context, (this.history.ret[blocked] as number) + 1, this.#patience);
+  }
+
+  /** `found` is the impossible piece, unless the search of the whole history has failed. */
+  #refuted(explaining: Explaining | undefined, found?: Piece): Decision {
+    if (explaining === undefined) return { ...this.#progress(), valid: false, stuck: undefined };
+    const { budget, onInvalid } = explaining;
+    onInvalid?.();
+    const piece = found ?? this.#piecesAtObstacle().impossible(budget) ?? { begin: 0, end: this.history.positions };
+    const stuck = stuckAt(this.#classified, this.#context, piece, budget, { search: this.#search, line: this.#line });
+    return { ...this.#progress(), ordered: stuck.steps, valid: false, stuck };
   }
 }
 
@@ -113,7 +153,7 @@ function isLimit(outcome: Outcome): outcome is Limit {
  */
 export function refutedAt(history: ObjectHistory, context: Context, budget: Budget, op: number): Stuck | undefined {
   const end = (history.ret[op] as number) + 1;
-  const piece = impossiblePiece(classify(history, context.kinds), context, end, FIRST_PATIENCE, budget, end);
+  const piece = new Pieces(classify(history, context.kinds), context, end, FIRST_PATIENCE, end).impossible(budget);
   // Every earlier position that is not an invocation is a completion.
   return piece && { op, end, piece, steps: end - 1 - countBelow(history.inv, end), order: [], states: [] };
 }
@@ -127,21 +167,47 @@ function startOf({ model, initial, states }: Context): number {
  * open when the piece begins may have taken effect before it, and those that complete after it have no obligation. If
  * no order exists even then, the whole history has none, however long it is.
  */
-function impossiblePiece(
-  classified: Classified,
-  context: Context,
-  around: number,
-  patience: number,
-  budget: Budget,
-  last = classified.history.positions,
-): Piece | undefined {
-  for (let length = SHORTEST_PIECE; length <= LONGEST_PIECE && length < around && !expired(budget); length *= 2) {
-    const piece = { begin: around - length, end: Math.min(last, around + length / 4) };
-    const outcome = tryPiece(classified, context, piece, patience, budget);
-    if (outcome === undefined) return undefined;
-    if (outcome === 'invalid') return piece;
+class Pieces {
+  readonly #classified: Classified;
+  readonly #context: Context;
+  readonly #around: number;
+  readonly #patience: number;
+  readonly #last: number;
+  #length = SHORTEST_PIECE;
+  /** The search of the piece of that length, if the time ran out during it. */
+  #search: Search | undefined;
+
+  constructor(
+    classified: Classified,
+    context: Context,
+    around: number,
+    patience: number,
+    last = classified.history.positions,
+  ) {
+    this.#classified = classified;
+    this.#context = context;
+    this.#around = around;
+    this.#patience = patience;
+    this.#last = last;
   }
-  return undefined;
+
+  get bytes(): number {
+    return this.#search?.bytes ?? 0;
+  }
+
+  /** Tries longer and longer pieces. If the time runs out, call it again to resume. */
+  impossible(budget: Budget): Piece | undefined {
+    const around = this.#around;
+    for (; this.#length <= LONGEST_PIECE && this.#length < around && !expired(budget); this.#length *= 2) {
+      const piece = { begin: around - this.#length, end: Math.min(this.#last, around + this.#length / 4) };
+      this.#search ??= searchOf(this.#classified, this.#context, piece)?.search;
+      const outcome = this.#search?.run(budget, this.#patience);
+      if (outcome === undefined || outcome === 'time') return undefined;
+      if (outcome === 'invalid') return piece;
+      this.#search = undefined;
+    }
+    return undefined;
+  }
 }
 
 /** A search of the whole history that found no order. */

@@ -1,11 +1,12 @@
-import type { Anomaly, Key, Operation, OpTable, Verdict } from '../../src/index.js';
+import type { Anomaly, Key, Operation, OpTable, ValueTable, Verdict } from '../../src/index.js';
 import { givenBrief, noOrder, type Finding } from '../shared/brief.js';
 import { atMost, expired, remainingMs, UNEXPLAINED, type Budget, type Limits } from '../shared/budget.js';
 import { countBelow } from '../shared/sorted.js';
+import { ALL_THE_TIME, type Turn } from '../shared/turns.js';
 import { eventsOf } from '../shared/words.js';
 import { Accesses } from './accesses.js';
 import { coreAmong, coreBefore, type Core } from './core.js';
-import { decide, refutedAt, type Context } from './decide.js';
+import { decide, Decider, refutedAt, type Context } from './decide.js';
 import { explainCore, explainedByCore, explainedByOperations, type Ending, type Explained } from './explanation.js';
 import { withoutUnseen } from './part.js';
 import { Kinds } from './kinds.js';
@@ -85,13 +86,24 @@ export interface Judged {
   readonly limit?: LimitReason;
 }
 
+/** The search of one object, which may take several turns. */
+export interface Inquiry {
+  readonly history: ObjectHistory;
+  /** The row of an operation, if all completions before its own are known to have an order. */
+  reached?: number | undefined;
+  /** The time that the model's `thorough` algorithm has found too short, or Infinity if more would not help. */
+  thoroughMs?: number;
+  /** The search so far. Without it, the next turn starts again. */
+  decider?: Decider | undefined;
+}
+
 /** Checks the objects of one table. They share a cache of the model's states and transitions. */
 export class Judge {
   /** While a violation is being explained, the result to report if that is interrupted. */
   proved: Judged | undefined;
   readonly #model: AnyModel;
   readonly #budget: Budget;
-  readonly #context: Context;
+  #context: Context;
   readonly #unique: { readonly checker: UniqueChecker; readonly zones: Zones } | undefined;
   readonly #explains: boolean;
   readonly #draws: boolean;
@@ -109,8 +121,7 @@ export class Judge {
     this.#searchesOnly = algorithm === 'search';
     this.#model = model;
     this.#budget = budget;
-    const kinds = new Kinds(model, table.values);
-    this.#context = { model, initial, kinds, states: new States(model, kinds) };
+    this.#context = contextOf(model, initial, table.values);
     if (model.register === undefined) return;
     const accesses = new Accesses(model, initial, table.names, table.values);
     this.#unique = { checker: new UniqueChecker(accesses), zones: new Zones(accesses) };
@@ -122,17 +133,24 @@ export class Judge {
     return judged;
   }
 
-  /** `reached` is the row of an operation if all completions before its own are known to have an order. */
-  bySearch(object: ObjectHistory, reached?: number): Judged {
-    const judged = this.#refuted(object, reached) ?? this.#bySearch(object);
+  /** Searches for one turn. Explaining a violation may take longer. `heldBytes` is the memory of other searches. */
+  bySearch(inquiry: Inquiry, turn = ALL_THE_TIME, heldBytes = 0): Judged {
+    const judged = this.#refuted(inquiry.history, inquiry.reached) ?? this.#bySearch(inquiry, turn, heldBytes);
+    inquiry.reached = undefined;
     this.proved = undefined;
     return judged;
+  }
+
+  /** Empties the cache of states and transitions. No earlier search may be resumed afterward. */
+  forgetStates(): void {
+    const { model, initial, kinds } = this.#context;
+    this.#context = contextOf(model, initial, kinds.values);
   }
 
   /** Searches an object that is known to be invalid. It stays so, even if this search hits a limit. */
   explain(object: ObjectHistory): Judged {
     const known = (this.proved = unexplained(baseOf(object, 'search')));
-    const judged = this.bySearch(object);
+    const judged = this.bySearch({ history: object });
     return judged.finding.valid === false ? judged : known;
   }
 
@@ -270,10 +288,11 @@ export class Judge {
     return this.#stuck(object, base, { stuck, completions: object.positions - object.size });
   }
 
-  #bySearch(object: ObjectHistory): Judged {
+  #bySearch(inquiry: Inquiry, turn: Turn, heldBytes: number): Judged {
+    const object = inquiry.history;
     const base = baseOf(object, 'search');
     const budget = this.#budget;
-    if (expired(budget)) {
+    if (inquiry.decider === undefined && expired(budget)) {
       return {
         finding: { ...base, valid: 'unknown', visited: 0 },
         limit: {
@@ -282,13 +301,12 @@ export class Judge {
         },
       };
     }
-    const thorough = this.#searchesOnly
-      ? undefined
-      : this.#model.thorough?.(object, this.#context.initial, atMost(budget, remainingMs(budget) / 2));
-    const judged = this.#judged(object, thorough);
+    const judged = this.#judged(object, this.#thoroughly(inquiry, turn));
     if (judged !== undefined) return judged;
-    const seen = withoutUnseen(object, this.#model);
-    const decision = decide(seen, this.#context, budget, this.#explains, () => (this.proved = unexplained(base)));
+    const decider = (inquiry.decider ??= new Decider(withoutUnseen(object, this.#model), this.#context));
+    const limits = { ...atMost(budget, turn.ms), memoryBytes: budget.memoryBytes - heldBytes };
+    const onInvalid = (): void => void (this.proved = unexplained(base));
+    const decision = decider.run(limits, this.#explains ? { budget, onInvalid } : undefined);
     const found = { ...base, visited: decision.visited };
     if (decision.valid === true) return { finding: { ...found, valid: true } };
     if (decision.valid === 'unknown') {
@@ -299,7 +317,18 @@ export class Judge {
     }
     const { stuck, completions } = decision;
     if (stuck === undefined) return { finding: { ...found, valid: false } };
-    return this.#stuck(seen, found, { stuck, completions });
+    return this.#stuck(decider.history, found, { stuck, completions });
+  }
+
+  /** The model's slower algorithm cannot be paused, so it gets a long turn, and another only if that is much longer. */
+  #thoroughly(inquiry: Inquiry, { shareMs }: Turn): Quick | undefined {
+    if (this.#searchesOnly || this.#model.thorough === undefined) return undefined;
+    const ms = Math.min(shareMs, remainingMs(this.#budget) / 2);
+    if (inquiry.thoroughMs !== undefined && ms <= 2 * inquiry.thoroughMs) return undefined;
+    const effort = atMost(this.#budget, ms);
+    const result = this.#model.thorough(inquiry.history, this.#context.initial, effort);
+    inquiry.thoroughMs = expired(effort) ? ms : Infinity;
+    return result;
   }
 
   #stuck(history: ObjectHistory, found: BaseFinding, ending: Ending): Judged {
@@ -324,6 +353,11 @@ export class Judge {
     const explained = explainedByCore(history, this.#context, core, anomaly.message, this.#budget, ending);
     return { finding: { ...finding, explained }, anomalies };
   }
+}
+
+function contextOf(model: AnyModel, initial: unknown, values: ValueTable): Context {
+  const kinds = new Kinds(model, values);
+  return { model, initial, kinds, states: new States(model, kinds) };
 }
 
 function baseOf({ key, size }: ObjectHistory, algorithm: KeyFinding['algorithm']): BaseFinding {

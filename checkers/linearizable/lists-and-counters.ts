@@ -11,11 +11,13 @@ import {
   type CheckResult,
   type History,
   type Key,
+  type Operation,
   type Verdict,
 } from '../../src/index.js';
 import { plural } from '../../src/internal.js';
 import { interpretedOperations, likelyTable } from '../meaning/index.js';
-import { budgetOf, outOfTime, remainingMs, within } from '../shared/budget.js';
+import { atMost, budgetOf, expired, outOfTime, remainingMs, within, type Budget } from '../shared/budget.js';
+import { inTurns } from '../shared/turns.js';
 import { listOf } from '../shared/words.js';
 import { checkOperations, unprovedKeys } from './check.js';
 import { resultsOf } from './object-history.js';
@@ -93,11 +95,13 @@ export const counter: Checker = {
 
 /** Shorter keys share one watchdog, because starting one for each would take longer than checking them. */
 const SHORT_KEY = 500;
+/** The part of the time that a key gets at first. Each later turn starts again, so few keys should need one. */
+const FIRST_TURN = 1 / 32;
 
 const PROVED: CheckResult = { valid: true, summary: '', anomalies: [], details: { searched: 0 } };
 
 /**
- * Proves most keys on the whole table, and checks the others one at a time, smallest first. Keys share few states, and
+ * Proves most keys on the whole table, and checks the others in turns, smallest first. Keys share few states, and
  * this way each gets all of the memory.
  */
 function checkKeys(history: History, modelName: string, context: CheckContext): KeyResults {
@@ -107,23 +111,30 @@ function checkKeys(history: History, modelName: string, context: CheckContext): 
   const unproved = within(budget, () => unprovedIn(history, modelName, { ...context, results, draw: false }));
   const all = [...history.clientsByKey].sort(([, a], [, b]) => a.length - b.length);
   const suspects = all.filter(([key]) => unproved?.has(key) !== false).map(([, ofKey]) => ofKey);
-  const judged: CheckResult[] = [];
-  const limitsFor = ({ length }: readonly unknown[]) => ({
-    timeLimitMs: remainingMs(budget),
-    deadline: length > SHORT_KEY ? context.deadline : undefined,
-  });
+  const judged = new Map<readonly Operation[], CheckResult>();
+  const unwatched = context.deadline && { ...context.deadline, graceMs: Infinity };
+  const check = (ofKey: readonly Operation[], turn: Budget): CheckResult =>
+    interpretedOperations([...ofKey], modelName, { ...context, isRun: true }, (meant) =>
+      checkOperations(meant, model, {
+        ...context,
+        timeLimitMs: remainingMs(turn),
+        deadline: meant.length > SHORT_KEY ? context.deadline : unwatched,
+        results,
+        draw: false,
+      }),
+    );
   // If this is interrupted, the verdicts so far stand.
-  within(budget, () => {
-    for (const ofKey of suspects) {
-      judged.push(
-        interpretedOperations([...ofKey], modelName, { ...context, isRun: true }, (meant) =>
-          checkOperations(meant, model, { ...context, ...limitsFor(meant), results, draw: false }),
-        ),
-      );
-    }
-  });
+  within(budget, () =>
+    inTurns(suspects, suspects.length, { budget, firstMs: FIRST_TURN * remainingMs(budget) }, (ofKey, { ms }) => {
+      const turn = atMost(budget, ms);
+      const result = check(ofKey, turn);
+      if (result.valid === false || judged.get(ofKey)?.valid !== false) judged.set(ofKey, result);
+      // If a violation was found late in the turn, the next one can explain it better.
+      return result.valid === true || !expired(turn);
+    }),
+  );
   const proved = Array.from({ length: all.length - suspects.length }, () => PROVED);
-  const keys = [...suspects.map((_, i) => judged[i] ?? outOfTime(budget.timeMs)), ...proved];
+  const keys = [...suspects.map((ofKey) => judged.get(ofKey) ?? outOfTime(budget.timeMs)), ...proved];
   const valid = mergeVerdicts(keys.map((key) => key.valid));
   const open = keys.filter((key) => key.valid === 'unknown');
   const affected = keys.filter((key) => key.valid === false).length;

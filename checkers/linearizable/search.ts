@@ -66,6 +66,7 @@ export class Search {
   readonly #open: Int32Array;
   #cursor = 0;
   #progressAt = 0;
+  #stalledAt = 0;
 
   /**
    * `starts` lists the states in which the piece may begin. `lookAhead` prunes register values that cannot come back
@@ -95,6 +96,11 @@ export class Search {
     return this.#visited.size;
   }
 
+  /** The memory in use, apart from the states. */
+  get bytes(): number {
+    return this.#visited.bytes + this.#uses.bytes + this.#tasks.bytes;
+  }
+
   /** Configurations visited since it got as deep as it is. */
   get sinceProgress(): number {
     return this.visited - this.#progressAt;
@@ -105,23 +111,28 @@ export class Search {
     return this.#lookAhead === undefined && this.#tasks.size === 0;
   }
 
-  /** Runs the search. Returns `stalled` after `stallAfter` configurations without progress; call again to resume. */
+  /**
+   * Runs the search. Returns `stalled` after `stallAfter` configurations without progress. After that or a limit, call
+   * it again to resume.
+   */
   run(budget: Budget, stallAfter: number): Outcome {
     const tasks = this.#tasks;
     const moves = this.#moves;
-    const begunAt = this.visited;
     let checkedAt = this.visited;
     while (tasks.size > 0) {
       moves.work += this.#open.length;
       if (moves.work > WORK_PER_CHECK || this.visited - checkedAt >= CHECK_EVERY) {
         moves.work = 0;
         checkedAt = this.visited;
-        const limit = limitHit(budget, this.#states.bytes, this.#visited.bytes + this.#uses.bytes + tasks.bytes);
+        const limit = limitHit(budget, this.#states.bytes, this.bytes);
         if (limit !== undefined) return limit;
       }
       if (this.#doNextTask()) return 'valid';
-      const idle = Math.min(this.sinceProgress, this.visited - begunAt);
-      if (idle > stallAfter && tasks.size > 0) return 'stalled';
+      const idle = Math.min(this.sinceProgress, this.visited - this.#stalledAt);
+      if (idle > stallAfter && tasks.size > 0) {
+        this.#stalledAt = this.visited;
+        return 'stalled';
+      }
     }
     return 'invalid';
   }
