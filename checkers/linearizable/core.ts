@@ -1,8 +1,10 @@
 import { groupBy } from '../../src/internal.js';
 import { expired, type Budget } from '../shared/budget.js';
+import { countBelow } from '../shared/sorted.js';
 import { searchOf, type Context, type Stuck } from './decide.js';
 import { PENDING, type ObjectHistory } from './object-history.js';
 import { orderOf } from './order.js';
+import { OtherOutcomes, unknownAllowsAll, type Scene } from './other-outcomes.js';
 import { partOf, withSources } from './part.js';
 import { argumentId } from './quick/shared.js';
 import { classify, type Classified } from './timeline.js';
@@ -25,6 +27,12 @@ export interface Core {
   readonly onTimeSince?: number;
   /** Set if the operations are only known to be impossible while the others keep their results. */
   readonly needsOthers?: true;
+  /** Set if they were read off one order of the earlier operations, without a search of their own. */
+  readonly isFromOrder?: true;
+  /** Set if the others may have had only some results, because the model cannot list all that are possible. */
+  readonly hasListedResults?: true;
+  /** Set if orders have to be searched with these outcomes of the other operations. */
+  readonly outcomes?: OtherOutcomes;
 }
 
 /** A sequence of operation indexes, each with the resulting state. */
@@ -36,6 +44,8 @@ const FIRST_FEW = 8;
 const PATIENCE = 20_000;
 /** A model without hints must try each other operation in each state. Beyond this many, that seldom ends in time. */
 const MAX_WITHOUT_HINTS = 150;
+/** With OtherOutcomes, one step may call the model once for each operation. */
+const MAX_WITH_OTHER_OUTCOMES = 1000;
 /** At most this many operations are added to rule out effects after completion. */
 const MAX_LATE = 12;
 /** The work allowed for an order to draw. A configuration costs the square of the kinds of indeterminate operations. */
@@ -56,15 +66,63 @@ interface Part {
 type Setting = (known: readonly number[]) => Part;
 
 /**
- * Finds a core at the point where the search is stuck. The candidates are the operations that completed earlier and
- * those still open, whose results may be the wrong ones. Returns undefined if the budget is too small.
+ * Finds a core that ends with the first answer that no order explains. Returns undefined if the budget is too small.
+ * A core that was found by treating the other outcomes as unknown counts only if it also holds with their results.
  */
 export function coreBefore(history: ObjectHistory, context: Context, stuck: Stuck, effort: Budget): Core | undefined {
-  const begin = context.kinds.isRegister ? (stuck.piece?.begin ?? 0) : 0;
-  const invoked = history.events.subarray(begin, stuck.end).filter((event) => (event & 1) === 0);
+  if (context.kinds.isRegister || unknownAllowsAll(context.model))
+    return earliestCore({ history, context }, stuck, effort);
+  const last = completionsUntilAllEnd(history, stuck.end).at(-1) ?? stuck.op;
+  const begun = history.inv.subarray(0, countBelow(history.inv, history.ret[last] as number));
+  const likely = begun.length > MAX_WITH_OTHER_OUTCOMES ? undefined : earliestCore({ history, context }, stuck, effort);
+  if (likely === undefined) return undefined;
+  const outcomes = new OtherOutcomes({ history: partOf(history, [...begun.keys()], () => true), context });
+  const holds =
+    lastEnd(history, likely) >= stuck.end - 1 &&
+    isPossible(anytime(outcomes.history, outcomes.context)(likely.operations), outcomes.context, effort) === false;
+  if (holds) return { ...likely, hasListedResults: true };
+  const core = earliestCore(outcomes, stuck, effort);
+  return core && { ...core, minimal: core.minimal && outcomes.isExact, hasListedResults: true, outcomes };
+}
+
+/**
+ * The search holds open operations to their results, so one of them may be wrong where the search is stuck at a correct
+ * answer. They are suspects too, but only as far as the earlier answers have no core. The writes of a register have no
+ * result that could be wrong.
+ */
+function earliestCore({ history, context }: Scene, stuck: Stuck, effort: Budget): Core | undefined {
+  const { isRegister } = context.kinds;
+  const begin = isRegister ? (stuck.piece?.begin ?? 0) : 0;
+  const invoked = [...history.events.subarray(begin, stuck.end)].filter((event) => (event & 1) === 0);
   if (context.model.observes === undefined && invoked.length > MAX_WITHOUT_HINTS) return undefined;
-  const suspects = [...invoked].map((event) => event >> 1);
-  return coreAmong(history, context, suspects, effort, begin);
+  const suspects = invoked.map((event) => event >> 1);
+  const endedBefore = (end: number) => suspects.filter((op) => (history.ret[op] as number) < end);
+  if (isRegister) return coreAmong(history, context, endedBefore(stuck.end), effort, begin);
+  let core = coreAmong(history, context, suspects, effort);
+  while (core !== undefined && lastEnd(history, core) >= stuck.end) {
+    const end = lastEnd(history, core);
+    const later = completionsUntilAllEnd(history, stuck.end).filter((op) => (history.ret[op] as number) < end);
+    const earlier = coreAmong(
+      history,
+      context,
+      [...endedBefore(stuck.end).slice(-MAX_WITHOUT_HINTS), ...later],
+      effort,
+    );
+    if (earlier === undefined) break;
+    core = earlier;
+  }
+  return core;
+}
+
+function lastEnd({ ret }: ObjectHistory, { operations }: Core): number {
+  return operations.reduce((last, op) => Math.max(last, ret[op] as number), -1);
+}
+
+/** The operations that complete from a position on, in order, until all that are open there have completed. */
+export function completionsUntilAllEnd({ inv, ret, events }: ObjectHistory, position: number): readonly number[] {
+  const ends = ret.subarray(0, countBelow(inv, position));
+  const last = ends.reduce((latest, end) => (end === PENDING ? latest : Math.max(latest, end)), -1);
+  return [...events.subarray(position, last + 1)].filter((event) => (event & 1) === 1).map((event) => event >> 1);
 }
 
 /**
@@ -176,18 +234,19 @@ function withLate(
  * search finds none.
  */
 export function orderOfSome(
-  history: ObjectHistory,
-  context: Context,
-  { operations, onTimeSince }: Core,
+  original: Scene,
+  { operations, onTimeSince, outcomes }: Core,
   known: readonly number[],
   budget: Budget,
 ): Order | undefined {
+  const { history, context } = outcomes ?? original;
   const setting =
     onTimeSince === undefined ? anytime(history, context) : onTime(history, context, operations, onTimeSince);
   const part = setting(known);
   const { indeterminate, kind } = part.classified;
   const patience = ORDER_WORK / new Set(indeterminate.map((op) => kind[op])).size ** 2;
-  return patience < FIRST_FEW ? undefined : orderIn(part, context, budget, Math.min(PATIENCE, patience));
+  const order = patience < FIRST_FEW ? undefined : orderIn(part, context, budget, Math.min(PATIENCE, patience));
+  return outcomes?.isExact === false ? undefined : order;
 }
 
 function orderIn(part: Part, context: Context, budget: Budget, patience = PATIENCE): Order | undefined {

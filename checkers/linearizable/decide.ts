@@ -4,7 +4,7 @@ import type { Kinds } from './kinds.js';
 import type { AnyModel } from './model.js';
 import type { ObjectHistory } from './object-history.js';
 import { obstacleOf, type Obstacle } from './obstacle.js';
-import { orderOf } from './order.js';
+import { orderOf, type Placed } from './order.js';
 import { Search, type Outcome } from './search.js';
 import type { States } from './states.js';
 import { classify, layOut, type Classified, type Piece, type Timeline } from './timeline.js';
@@ -35,6 +35,8 @@ export interface Stuck {
   readonly reasons?: readonly string[];
   /** The tail of one order of the longest linearizable prefix, with the state after each operation. */
   readonly order: readonly { readonly op: number; readonly state: string }[];
+  /** All of that order, if it includes every earlier completion. */
+  readonly wholeOrder?: readonly Placed[];
   /** A piece of the history that is impossible whatever came before it, if one was found. */
   readonly piece: Piece | undefined;
 }
@@ -154,8 +156,12 @@ function isLimit(outcome: Outcome): outcome is Limit {
 export function refutedAt(history: ObjectHistory, context: Context, budget: Budget, op: number): Stuck | undefined {
   const end = (history.ret[op] as number) + 1;
   const piece = new Pieces(classify(history, context.kinds), context, end, FIRST_PATIENCE, end).impossible(budget);
-  // Every earlier position that is not an invocation is a completion.
-  return piece && { op, end, piece, steps: end - 1 - countBelow(history.inv, end), order: [], states: [] };
+  return piece && { op, end, piece, steps: completionsBefore(history, end), order: [], states: [] };
+}
+
+/** Counts the completions before the one that ends at `end`. Every position that is not an invocation is one. */
+function completionsBefore(history: ObjectHistory, end: number): number {
+  return end - 1 - countBelow(history.inv, end);
 }
 
 function startOf({ model, initial, states }: Context): number {
@@ -241,6 +247,7 @@ function stuckAt(classified: Classified, context: Context, piece: Piece, budget:
     end,
     piece: piece.begin === 0 ? undefined : { begin: piece.begin, end },
     steps: before.steps,
+    ...(before.steps === completionsBefore(classified.history, end) && { wholeOrder: order }),
     order: order.slice(-ORDER_SHOWN).map(({ op, state }) => ({ op, state: context.states.show(state) })),
     states: states.slice(0, STATES_SHOWN).map((state) => context.states.show(state)),
     reasons: context.states.reasons([...order.slice(-1).map(({ state }) => state), ...states], kind),

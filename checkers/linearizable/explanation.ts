@@ -282,11 +282,11 @@ export function explainedByCore(
     shown.around(core.operations.reduce((last, op) => Math.max(last, (history.ret[op] as number) + 1), 0));
   const effort = atMost(budget, ORDERS_MS);
   const without =
-    core.operations.length > MAX_WITHOUT
+    core.operations.length > MAX_WITHOUT || core.isFromOrder
       ? []
       : core.operations.flatMap((left) => {
           const rest = core.operations.filter((op) => op !== left);
-          const found = orderOfSome(history, context, core, rest, effort);
+          const found = orderOfSome({ history, context }, core, rest, effort);
           return found === undefined
             ? []
             : [{ operation: shown.id(left), order: found.map((step) => shown.step(step)) }];
@@ -369,7 +369,7 @@ export function explainCore(history: ObjectHistory, core: Core | undefined, endi
   const what = core === undefined ? 'No order of the operations explains their results.' : inWords(operations, core);
   const before = plural(ending?.stuck.steps ?? 0, 'completion');
   const where = end === undefined ? '' : ` The ${before} before #${end} can be ordered, but no order includes #${end}.`;
-  const states = core === undefined ? statesInWords(ending?.stuck.states ?? []) : '';
+  const states = core === undefined || core.isFromOrder ? statesInWords(ending?.stuck.states ?? []) : '';
   const ops = core === undefined && end !== undefined ? [end] : eventsOf(operations);
   const brief = noOrder(operations.length > 0 ? operations : [operationOf(history, ending?.stuck.op ?? 0)]);
   const anomaly = { kind: TOGETHER, message: what + where + states, ...brief, ops };
@@ -398,8 +398,9 @@ function inWords(operations: readonly Operation[], core: Core): string {
 }
 
 /** What a core assumes about the operations outside it. */
-function premiseOf({ onTimeSince, needsOthers }: Core): string {
+function premiseOf({ onTimeSince, needsOthers, hasListedResults }: Core): string {
   if (needsOthers) return 'given the results of the other operations';
+  if (hasListedResults) return 'whether or not the other operations took effect';
   if (onTimeSince === undefined) return 'whatever the other operations did';
   return 'unless another operation took effect after it had ended';
 }

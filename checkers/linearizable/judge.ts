@@ -5,9 +5,11 @@ import { countBelow } from '../shared/sorted.js';
 import { ALL_THE_TIME, type Turn } from '../shared/turns.js';
 import { eventsOf } from '../shared/words.js';
 import { Accesses } from './accesses.js';
+import { conflictAt } from './conflict.js';
 import { coreAmong, coreBefore, type Core } from './core.js';
-import { decide, Decider, refutedAt, type Context } from './decide.js';
+import { decide, Decider, refutedAt, type Context, type Stuck } from './decide.js';
 import { explainCore, explainedByCore, explainedByOperations, type Ending, type Explained } from './explanation.js';
+import { hasBuiltInRules } from './other-outcomes.js';
 import { withoutUnseen } from './part.js';
 import { Kinds } from './kinds.js';
 import type { AnyModel } from './model.js';
@@ -71,6 +73,8 @@ type BaseFinding = Omit<KeyFinding, 'valid'>;
 /** The time limit for shrinking one key's counterexample, in milliseconds, and how many keys are shrunk. */
 const SHRINK_MS = 4000;
 const SHRUNK_KEYS = 5;
+/** A larger core that could not be shrunk to the end says less than a conflict of two or three operations. */
+const MAX_UNFINISHED_CORE = 6;
 /** The time and size limits for finding where a key gets stuck after a near-linear algorithm has rejected it. */
 const ENDING_MS = 1000;
 const MAX_FOR_ENDING = 50_000;
@@ -110,6 +114,8 @@ export class Judge {
   readonly #hasDetails: boolean;
   readonly #searchesOnly: boolean;
   #shrunk = 0;
+  /** Whether the violation of a searched key has been narrowed. */
+  #hasNarrowed = false;
   /** The simplest proof so far, and how many proofs have been the simplest. */
   #simplest = { size: Infinity, last: Infinity, count: 0 };
 
@@ -333,11 +339,22 @@ export class Judge {
 
   #stuck(history: ObjectHistory, found: BaseFinding, ending: Ending): Judged {
     const { stuck, completions } = ending;
-    const effort = atMost(this.#budget, SHRINK_MS);
-    this.#shrunk++;
-    const core = this.#shrunk <= SHRUNK_KEYS ? coreBefore(history, this.#context, stuck, effort) : undefined;
+    const core = this.#narrowed(history, stuck);
+    this.#hasNarrowed ||= core !== undefined;
     const prefix = { completions: stuck.steps, of: completions, states: stuck.states };
-    return this.#explained(history, { ...found, prefix }, core, ending);
+    // Otherwise the search was stuck at a correct answer, which has seen the effect of a wrong one.
+    const endsThere = core?.operations.includes(stuck.op) !== false;
+    return this.#explained(history, { ...found, prefix }, core, endsThere ? ending : undefined);
+  }
+
+  #narrowed(history: ObjectHistory, stuck: Stuck): Core | undefined {
+    const context = this.#context;
+    const isAmongFirst = ++this.#shrunk <= SHRUNK_KEYS;
+    if (!isAmongFirst && this.#hasNarrowed) return undefined;
+    const core = isAmongFirst ? coreBefore(history, context, stuck, atMost(this.#budget, SHRINK_MS)) : undefined;
+    const isSmall = core !== undefined && (core.minimal || core.operations.length <= MAX_UNFINISHED_CORE);
+    if (isSmall || hasBuiltInRules(this.#model)) return core;
+    return conflictAt({ history, context }, stuck, atMost(this.#budget, ENDING_MS)) ?? core;
   }
 
   #explained(history: ObjectHistory, found: BaseFinding, core: Core | undefined, ending?: Ending): Judged {
