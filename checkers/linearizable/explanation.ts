@@ -9,7 +9,6 @@ import { searchOf, type Context, type Stuck } from './decide.js';
 import { ignoredResults, objectsOf, operationOf, type ObjectHistory, TOGETHER } from './object-history.js';
 import { Kinds } from './kinds.js';
 import { orderOf } from './order.js';
-import { withReasons } from './reasons.js';
 import { States } from './states.js';
 import { classify } from './timeline.js';
 import { UniqueChecker } from './unique.js';
@@ -372,9 +371,7 @@ export function explainCore(history: ObjectHistory, core: Core | undefined, endi
   const states = core === undefined || core.isFromOrder ? statesInWords(ending?.stuck.states ?? []) : '';
   const ops = core === undefined && end !== undefined ? [end] : eventsOf(operations);
   const brief = noOrder(operations.length > 0 ? operations : [operationOf(history, ending?.stuck.op ?? 0)]);
-  const anomaly = { kind: TOGETHER, message: what + where + states, ...brief, ops };
-  if (ending === undefined) return { anomaly, operations };
-  return { anomaly: withReasons(anomaly, operationOf(history, ending.stuck.op), ending.stuck.reasons), operations };
+  return { anomaly: { kind: TOGETHER, message: what + where + states, ...brief, ops }, operations };
 }
 
 function statesInWords(states: readonly string[]): string {

@@ -21,6 +21,7 @@ import {
   type Results,
   type Violation,
 } from './object-history.js';
+import { withReasons } from './reasons.js';
 import { withRepeats } from './repeat-finding.js';
 import { States } from './states.js';
 import { inKey, limitReason, type LimitReason } from './undecided.js';
@@ -66,6 +67,11 @@ export interface KeyFinding {
   readonly prefix?: { readonly completions: number; readonly of: number; readonly states?: readonly string[] };
   /** For an invalid key, the data needed to draw the violation. */
   readonly explained?: Explained;
+}
+
+interface Refusal {
+  readonly op: number;
+  readonly reasons: readonly string[] | undefined;
 }
 
 type BaseFinding = Omit<KeyFinding, 'valid'>;
@@ -344,7 +350,20 @@ export class Judge {
     const prefix = { completions: stuck.steps, of: completions, states: stuck.states };
     // Otherwise the search was stuck at a correct answer, which has seen the effect of a wrong one.
     const endsThere = core?.operations.includes(stuck.op) !== false;
-    return this.#explained(history, { ...found, prefix }, core, endsThere ? ending : undefined);
+    const refusal = this.#refusal(history, stuck, core);
+    return this.#explained(history, { ...found, prefix }, core, endsThere ? ending : undefined, refusal);
+  }
+
+  /** The last answer of a proof, and the reasons that the model gives for refusing it. */
+  #refusal(history: ObjectHistory, stuck: Stuck, core: Core | undefined): Refusal {
+    const { inv, ret } = history;
+    const op = (core?.operations ?? []).reduce((a, b) => ((ret[b] as number) > (ret[a] as number) ? b : a), stuck.op);
+    if (op === stuck.op) return { op, reasons: stuck.reasons };
+    // The state at the end of the order applies only to an operation that was open then.
+    if (stuck.wholeOrder === undefined || (inv[op] as number) >= stuck.end) return { op, reasons: [] };
+    const { model, initial, kinds, states } = this.#context;
+    const state = stuck.wholeOrder.at(-1)?.state ?? states.id(model.init(initial));
+    return { op, reasons: model.reasons && states.reasons([state], kinds.of(history)[op] as number) };
   }
 
   #narrowed(history: ObjectHistory, stuck: Stuck): Core | undefined {
@@ -357,8 +376,15 @@ export class Judge {
     return conflictAt({ history, context }, stuck, atMost(this.#budget, ENDING_MS)) ?? core;
   }
 
-  #explained(history: ObjectHistory, found: BaseFinding, core: Core | undefined, ending?: Ending): Judged {
-    const { anomaly, operations } = explainCore(history, core, ending);
+  #explained(
+    history: ObjectHistory,
+    found: BaseFinding,
+    core: Core | undefined,
+    ending?: Ending,
+    refusal?: Refusal,
+  ): Judged {
+    const { anomaly: plain, operations } = explainCore(history, core, ending);
+    const anomaly = refusal ? withReasons(plain, operationOf(history, refusal.op), refusal.reasons) : plain;
     const edges = this.#model.cycle?.(history, core?.operations ?? [], this.#context.initial) ?? [];
     // A read that only reveals the order of two writes is a witness, however late it came.
     const linked = operations.filter(({ invoke }) => edges.some(({ from }) => from === invoke.index));
