@@ -35,6 +35,12 @@ export interface Core {
   readonly outcomes?: OtherOutcomes;
 }
 
+/** The limits of the search for a core. */
+export interface Effort extends Budget {
+  /** Set to stop at the first attempt that stays undecided. A small core is then unlikely, and slow to find. */
+  readonly givesUpEarly?: boolean;
+}
+
 /** A sequence of operation indexes, each with the resulting state. */
 export type Order = readonly { readonly op: number; readonly state: string }[];
 
@@ -69,7 +75,7 @@ type Setting = (known: readonly number[]) => Part;
  * Finds a core that ends with the first answer that no order explains. Returns undefined if the budget is too small.
  * A core that was found by treating the other outcomes as unknown counts only if it also holds with their results.
  */
-export function coreBefore(history: ObjectHistory, context: Context, stuck: Stuck, effort: Budget): Core | undefined {
+export function coreBefore(history: ObjectHistory, context: Context, stuck: Stuck, effort: Effort): Core | undefined {
   if (context.kinds.isRegister || unknownAllowsAll(context.model))
     return earliestCore({ history, context }, stuck, effort);
   const last = completionsUntilAllEnd(history, stuck.end).at(-1) ?? stuck.op;
@@ -90,7 +96,7 @@ export function coreBefore(history: ObjectHistory, context: Context, stuck: Stuc
  * answer. They are suspects too, but only as far as the earlier answers have no core. The writes of a register have no
  * result that could be wrong.
  */
-function earliestCore({ history, context }: Scene, stuck: Stuck, effort: Budget): Core | undefined {
+function earliestCore({ history, context }: Scene, stuck: Stuck, effort: Effort): Core | undefined {
   const { isRegister } = context.kinds;
   const begin = isRegister ? (stuck.piece?.begin ?? 0) : 0;
   const invoked = [...history.events.subarray(begin, stuck.end)].filter((event) => (event & 1) === 0);
@@ -134,11 +140,17 @@ export function coreAmong(
   history: ObjectHistory,
   context: Context,
   suspects: readonly number[],
-  effort: Budget,
+  effort: Effort,
   begin = 0,
 ): Core | undefined {
+  let hasGivenUp = false;
+  const attempt = (known: readonly number[], setting: Setting): boolean | undefined => {
+    const outcome = hasGivenUp ? undefined : isPossible(setting(known), context, effort);
+    hasGivenUp = outcome === undefined && effort.givesUpEarly === true;
+    return outcome;
+  };
   const find = (some: readonly number[], setting: Setting): Core | undefined =>
-    fewest(history, some, (known) => isPossible(setting(known), context, effort), effort);
+    fewest(history, some, (known) => attempt(known, setting), effort);
   const free = anytime(history, context);
   if (!context.kinds.isRegister) return find(suspects, free);
   const few = find(suspects, onTime(history, context, suspects, begin));

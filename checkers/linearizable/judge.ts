@@ -370,10 +370,13 @@ export class Judge {
     const context = this.#context;
     const isAmongFirst = ++this.#shrunk <= SHRUNK_KEYS;
     if (!isAmongFirst && this.#hasNarrowed) return undefined;
-    const core = isAmongFirst ? coreBefore(history, context, stuck, atMost(this.#budget, SHRINK_MS)) : undefined;
+    const conflict = hasBuiltInRules(this.#model)
+      ? undefined
+      : conflictAt({ history, context }, stuck, atMost(this.#budget, ENDING_MS));
+    const effort = { ...atMost(this.#budget, SHRINK_MS), givesUpEarly: conflict !== undefined };
+    const core = isAmongFirst ? coreBefore(history, context, stuck, effort) : undefined;
     const isSmall = core !== undefined && (core.minimal || core.operations.length <= MAX_UNFINISHED_CORE);
-    if (isSmall || hasBuiltInRules(this.#model)) return core;
-    return conflictAt({ history, context }, stuck, atMost(this.#budget, ENDING_MS)) ?? core;
+    return isSmall ? core : (conflict ?? core);
   }
 
   #explained(

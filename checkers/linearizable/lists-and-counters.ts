@@ -111,9 +111,9 @@ function checkKeys(history: History, modelName: string, context: CheckContext): 
   const unproved = within(budget, () => unprovedIn(history, modelName, { ...context, results, draw: false }));
   const all = [...history.clientsByKey].sort(([, a], [, b]) => a.length - b.length);
   const suspects = all.filter(([key]) => unproved?.has(key) !== false).map(([, ofKey]) => ofKey);
-  const judged = new Map<readonly Operation[], CheckResult>();
+  const judged = new Map<Iterable<Operation>, CheckResult>();
   const unwatched = context.deadline && { ...context.deadline, graceMs: Infinity };
-  const check = (ofKey: readonly Operation[], turn: Budget): CheckResult =>
+  const check = (ofKey: Iterable<Operation>, turn: Budget): CheckResult =>
     interpretedOperations([...ofKey], modelName, { ...context, isRun: true }, (meant) =>
       checkOperations(meant, model, {
         ...context,
