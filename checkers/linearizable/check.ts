@@ -250,6 +250,8 @@ function resultOf(
   const unjudged = keys - counts.unique - counts.quick - counts.search;
   const valid = mergeVerdicts([...judged.map(({ finding }) => finding.valid), cut === undefined || 'unknown']);
   const bad = judged.filter(({ finding }) => finding.valid === false);
+  const lead = model.isOwn ? shortestProof(bad) : undefined;
+  const others = judged.filter((one) => one !== lead);
   const open = judged.flatMap(({ limit }) => limit ?? []);
   const reportsCut = cut !== undefined && (unjudged > 0 || judged.length === 0);
   const reasons = reportsCut ? [...open, cut] : open;
@@ -260,7 +262,7 @@ function resultOf(
   return {
     valid,
     summary: valid === 'unknown' ? `undecided: ${listOf(limits, 3)}` : summaryOf(model, bad, size),
-    anomalies: inOrder(judged.flatMap(({ anomalies }) => anomalies ?? [])),
+    anomalies: [...(lead?.anomalies ?? []), ...inOrder(others.flatMap(({ anomalies }) => anomalies ?? []))],
     ...(valid === 'unknown' && reasons[0] && { reason: reasons[0] }),
     ...(hasKeys && { extent: { unit: 'key', total: keys, affected: bad.length, undecided: open.length + unjudged } }),
     details: {
@@ -270,10 +272,18 @@ function resultOf(
       unique: counts.unique,
       quick: counts.quick,
       searched: counts.search,
-      findings: judged.map(({ finding }) => finding),
+      findings: (lead === undefined ? judged : [lead, ...others]).map(({ finding }) => finding),
       ...(limits.length === 0 ? {} : { limits }),
     },
   };
+}
+
+/** The earliest of the shortest proofs, which is also the headline of a report. */
+function shortestProof(bad: readonly Judged[]): Judged | undefined {
+  const eventsOf = ({ anomalies }: Judged): readonly number[] => anomalies?.[0]?.ops ?? [];
+  const narrowed = bad.filter((one) => eventsOf(one).length > 1);
+  const lastOf = (one: Judged): number => eventsOf(one).at(-1) as number;
+  return narrowed.sort((a, b) => eventsOf(a).length - eventsOf(b).length || lastOf(a) - lastOf(b))[0];
 }
 
 /** Sums up a history that has been decided. `bad` holds its invalid keys. */

@@ -19,7 +19,7 @@ import {
   type TimedLimits,
 } from '../../runner/registry/models.js';
 import { notice, showProgress, type CliContext } from '../../runner/shared/context.js';
-import { briefOf, simplestFirst } from '../../runner/shared/findings.js';
+import { briefOf, leadFirst, simplestFirst } from '../../runner/shared/findings.js';
 import { lookUp } from '../../runner/shared/suggest.js';
 import { plural, printable } from '../../runner/shared/text.js';
 import type * as Advice from './advice.js';
@@ -89,6 +89,7 @@ export async function judgeFile(
     leftOut: leftOutOf(judgement),
     ms,
     ...result,
+    anomalies: leadFirst(result.anomalies),
   };
   const footprint = table && options.period && footprintOf(source, table, options.period);
   return {

@@ -94,7 +94,7 @@ export async function writeExplanation(
     const pageOptions = { ...hideInRecord(options), operations };
     if (explained.length > 0) {
       const timedKeys = explained.map((key) => timed(key, operations));
-      return explainHtml(timedKeys, pageOptions);
+      return explainHtml(timedKeys, { ...pageOptions, lead: findings[0] });
     }
     if (walked.length > 0)
       return walkHtml(walked, { ...pageOptions, remarks: [...remarks, ...(pageOptions.remarks ?? [])] });

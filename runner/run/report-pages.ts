@@ -114,7 +114,7 @@ function writeExplanation(
   const operations = history.operationsAt(drawn.flatMap(eventsNamed));
   const options = { ...explainOptionsOf(plan, results), report: FILES.report, messages, operations };
   if (explained.length > 0) {
-    writeIfMissing(folder, EXPLAIN_FILE, explainHtml(explained, options));
+    writeIfMissing(folder, EXPLAIN_FILE, explainHtml(explained, { ...options, lead: decisiveFindings(results)[0] }));
     return EXPLAIN_FILE;
   }
   if (walked.length === 0) return undefined;

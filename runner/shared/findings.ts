@@ -143,13 +143,21 @@ function aligned(rows: readonly Row[], width: number, limit: number, more: strin
   return shown.length < rows.length ? [...lines, `and ${plural(rows.length - shown.length, more)}`] : lines;
 }
 
+/** A search that could not narrow a violation to a proof names only the event at which it failed. */
+export function hasProof({ kind, ops }: Anomaly): boolean {
+  return ops.length > (kind === 'not-linearizable' ? 1 : 0);
+}
+
+/** Moves the finding of the headline to the front. The others keep their order. */
+export function leadFirst<A extends Anomaly>(anomalies: readonly A[]): readonly A[] {
+  return [...new Set([...simplestFirst(anomalies).slice(0, 1), ...anomalies])];
+}
+
 /**
  * Sorts findings by rank, then by the size of their proof. Ties keep their order; those without a proof are last.
  * Known findings come after all others.
  */
 export function simplestFirst<A extends Anomaly>(anomalies: readonly A[]): readonly A[] {
-  // A search that had no time to find a proof names only the event at which it failed.
-  const hasProof = ({ kind, ops }: A): boolean => ops.length > (kind === 'not-linearizable' ? 1 : 0);
   const size = (anomaly: A): number => (hasProof(anomaly) ? anomaly.ops.length : Number.MAX_SAFE_INTEGER);
   return anomalies.toSorted(
     (a, b) => Number(isKnown(a)) - Number(isKnown(b)) || (a.rank ?? 0) - (b.rank ?? 0) || size(a) - size(b),

@@ -67,6 +67,8 @@ export interface Checked {
 }
 
 const detailsSchema = z.object({ findings: z.array(z.unknown()) });
+/** The explanations of findings that come from the check of a part of the history. */
+const examplesSchema = z.object({ examples: z.array(z.unknown()) });
 const findingSchema = z.object({ explained: explainedSchema });
 
 /**
@@ -91,14 +93,18 @@ export function drawnKeys(all: readonly Explained[]): readonly Explained[] {
 
 function explainedBy({ anomalies, details }: Checked): readonly Explained[] {
   const byKey = groupBy(anomalies, ({ key }) => key);
-  return [details, ...(detailsSchema.safeParse(details).data?.findings ?? [])]
+  const examples = examplesSchema.safeParse(details).data?.examples.map((explained) => ({ explained })) ?? [];
+  return [...examples, details, ...(detailsSchema.safeParse(details).data?.findings ?? [])]
     .flatMap((finding) => findingSchema.safeParse(finding).data?.explained ?? [])
     .filter(({ operations }) => operations.length > 0)
     .map((explained): Explained => {
       const ofKey = byKey.get(explained.key) ?? [];
       // A loss has no key, because it spans many.
       const candidates = [...ofKey, ...(byKey.get(undefined) ?? [])];
-      const finding = candidates.find(({ ops }) => ops.includes(explained.core[0] ?? -1)) ?? ofKey[0];
+      const finding =
+        ofKey.find(({ message }) => message === explained.message) ??
+        candidates.find(({ ops }) => ops.includes(explained.core[0] ?? -1)) ??
+        ofKey[0];
       return finding === undefined ? explained : { ...explained, finding };
     });
 }

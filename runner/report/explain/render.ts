@@ -27,6 +27,8 @@ export interface ExplainOptions {
   readonly messages?: string | undefined;
   /** The operations that the findings name, in order of invocation. Without them, edges are only listed. */
   readonly operations?: readonly Operation[];
+  /** The finding of the verdict's headline. The page begins with it, even if it has no diagram. */
+  readonly lead?: Anomaly | undefined;
   /** Phrases for the line below the headline: "keeps read committed". */
   readonly remarks?: readonly string[];
   /** The faults of the run. */
@@ -71,7 +73,12 @@ export function explainHtml(explained: readonly Explained[], options: ExplainOpt
     ({ finding }, i) =>
       finding?.edges?.[0] && html`<div data-key="${i}"${i > 0 && ' hidden'}>${picture(finding, options)}</div>`,
   );
-  const body = html`${head(data[0]?.headline, explained.length > 1 && keyMenu(data, explained.length), options)}
+  const menu = explained.length > 1 && keyMenu(data, explained.length);
+  const { lead } = options;
+  const drawn = shown[0]?.finding;
+  const isLeadDrawn = lead === undefined || drawn === undefined || briefOf(drawn) === briefOf(lead);
+  const top = isLeadDrawn ? head(data[0]?.headline, menu, options) : headAfter(lead, data[0]?.headline, menu, options);
+  const body = html`${top}
     <main class="explain">${pictures}<div id="view" class="view" hidden>${TOOLBAR}
       <section class="picture" aria-label="Operations in time">
         <div id="stage"><div id="gutter" aria-hidden="true"></div>
@@ -146,12 +153,26 @@ function picture(anomaly: Anomaly, { operations: all = [], circumstances, names 
   return proofFigure(finding, circumstances, names);
 }
 
-function head(headline: Part, menu: Part, { title, system, report, remarks = [] }: ExplainOptions): Markup {
-  const source = printable(system === undefined ? title : `${title} · ${system}`);
+function head(headline: Part, menu: Part, options: ExplainOptions): Markup {
+  const { remarks = [] } = options;
   return html`<header class="explain">
-    <p class="meta" title="${source}">${report !== undefined && html`<a href="${report}">← Report</a> · `}${source}</p>
+    ${sourceLine(options)}
     <div class="headline"><b>✗ INVALID</b>${menu}<h1 id="heading">${headline}</h1>
       ${remarks.length > 0 && html`<p>${remarks.join(' · ')}</p>`}</div></header>`;
+}
+
+/** The head of a page whose diagrams show other findings than the one that leads. */
+function headAfter(lead: Anomaly, headline: Part, menu: Part, options: ExplainOptions): Markup {
+  return html`<header class="explain">
+    ${sourceLine(options)}
+    <div class="headline"><b>✗ INVALID</b><h1>${briefOf(lead)}</h1>${messageParagraph(lead)}</div>
+    <div class="headline"><b>Another finding</b>${menu}<h2 id="heading">${headline}</h2></div></header>`;
+}
+
+function sourceLine({ title, system, report }: ExplainOptions): Markup {
+  const source = printable(system === undefined ? title : `${title} · ${system}`);
+  const back = report !== undefined && html`<a href="${report}">← Report</a> · `;
+  return html`<p class="meta" title="${source}">${back}${source}</p>`;
 }
 
 function keyMenu(data: readonly ExplainData[], total: number): Markup {

@@ -6,9 +6,10 @@ import type { Op } from '../../../src/history/op.js';
 import type { Anomaly, CheckContext, Checker } from '../../../src/plugin/checker.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { judge, type CheckerOutcome, type Judgement } from '../../registry/built-ins.js';
-import { isKnown, simplestFirst, titleOf } from '../../shared/findings.js';
+import { hasProof, isKnown, simplestFirst, titleOf } from '../../shared/findings.js';
 import { isCalm } from './calm.js';
 import type { CleanStart, Evidence, FaultFree } from './evidence.js';
+import { drawingOf, withExample } from './examples.js';
 import { standing, takesPartialHistories } from './interim.js';
 
 /** Puts a finding ahead of the others of its rank, but not of a lower one. */
@@ -18,6 +19,8 @@ const HEAD_START = 0.5;
 interface Placed {
   readonly finding: Anomaly;
   readonly position: number;
+  /** For a finding in the beginning of the history, which the full check has not drawn. */
+  readonly drawing?: unknown;
 }
 
 /** What the beginning of a history shows. */
@@ -45,12 +48,15 @@ export async function preferFaultFree(
   const [lead] = simplestFirst(all.map(({ finding }) => finding));
   if (lead === undefined || isKnown(lead)) return { judgement };
 
-  const ofKind = all.filter(({ finding }) => finding.kind === lead.kind && !isKnown(finding));
+  // An example that was not narrowed to a proof says too little to replace one that was.
+  const isAlike = ({ finding }: Placed): boolean =>
+    finding.kind === lead.kind && (hasProof(finding) || !hasProof(lead));
+  const ofKind = all.filter((one) => isAlike(one) && !isKnown(one.finding));
   const start = historyBefore(firstFault, history.recorded);
   const { violations, accepting } = await checkStart(start, checkers, context);
   const knownTitles = new Set(all.filter(({ finding }) => isKnown(finding)).map(({ finding }) => titleOf(finding)));
   const early = violations.filter(({ finding }) => !knownTitles.has(titleOf(finding)));
-  const earlyOfKind = early.filter(({ finding }) => finding.kind === lead.kind);
+  const earlyOfKind = early.filter(isAlike);
   // The full check has drawn its own findings, so one of those is the better example.
   const drawn = ofKind.filter((one) => earlyOfKind.some((other) => isSame(one.finding, other.finding)));
   const before = simplest(drawn) ?? simplest(earlyOfKind);
@@ -110,7 +116,8 @@ async function checkStart(start: History, checkers: readonly Checker[], context:
     if (outcome?.status !== 'judged') continue;
     if (outcome.result.valid === true) accepting.push(position);
     if (outcome.result.valid !== false) continue;
-    for (const finding of standing(checker, outcome.result, start)) violations.push({ finding, position });
+    for (const finding of standing(checker, outcome.result, start))
+      violations.push({ finding, position, drawing: drawingOf(finding, outcome.result) });
   }
   return { violations, accepting };
 }
@@ -135,12 +142,12 @@ function simplest(placed: readonly Placed[]): Placed | undefined {
 }
 
 /** Puts an example in the place of `lead`, whose tally covers the whole run. */
-function ledBy({ finding, position }: Placed, lead: Anomaly, judgement: Judgement): Judgement {
+function ledBy({ finding, position, drawing }: Placed, lead: Anomaly, judgement: Judgement): Judgement {
   const outcome = judgement.outcomes[position];
   if (finding === lead || outcome?.status !== 'judged' || outcome.result.valid !== false) return judgement;
   const { rank = 0, tally } = lead;
   const example = { ...finding, rank: rank - HEAD_START, ...(tally !== undefined && { tally }) };
-  const anomalies = [example, ...outcome.result.anomalies.filter((other) => other !== finding)];
-  const outcomes = judgement.outcomes.with(position, { ...outcome, result: { ...outcome.result, anomalies } });
+  const others = { ...outcome.result, anomalies: outcome.result.anomalies.filter((other) => other !== finding) };
+  const outcomes = judgement.outcomes.with(position, { ...outcome, result: withExample(others, example, drawing) });
   return { ...judgement, outcomes };
 }
