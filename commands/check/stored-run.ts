@@ -90,7 +90,11 @@ export async function checkRun(
       : await judgeRun(target, plan, history, facts, { ...limits, deadline });
   const ofRun = earlier.isIntact && earlier.results !== undefined ? folder.results() : undefined;
   const isSameQuestion = (): boolean => options.level === undefined && !hasCodeChanged(stored, found, earlier);
-  const results = hideInRecord(unlessDueToHiding(fresh, ofRun, isSameQuestion, context));
+  // The notes of what was proved during the load are in the part of the history that has not been read.
+  const wasProved = ofRun?.shortenedToMs !== undefined && ofRun.verdict === 'invalid' && ofRun.kind === 'safety';
+  const keepsOriginal = read === undefined && wasProved && isSameQuestion();
+  if (keepsOriginal) notice(context, 'There was no time to read the history, so these are the original results.');
+  const results = hideInRecord(keepsOriginal ? ofRun : unlessDueToHiding(fresh, ofRun, isSameQuestion, context));
 
   // The stored pages and the run's command belong to the original verdict.
   const earlierVerdict = earlier.results?.verdict ?? results.verdict;

@@ -188,6 +188,9 @@ export const AUDIT_END = 'audit-end';
 /** The runner's note that the load ends because the history already shows a violation. */
 export const VIOLATED = 'violated';
 
+/** The runner's note of a finding that the check during the load has proved. */
+export const PROVED = 'proved';
+
 /** The runner's note that the load ends because a longer history could not be judged. Its value is a `Resource`. */
 export const SHORTAGE = 'shortage';
 export const RESOURCES = ['memory', 'heap', 'disk'] as const;

@@ -1,4 +1,4 @@
-import { AUDIT, AUDIT_END, RESOURCES, SHORTAGE, VIOLATED } from '../../../src/history/notes.js';
+import { AUDIT, AUDIT_END, PROVED, RESOURCES, SHORTAGE, VIOLATED } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import { orList } from '../../../runner/shared/text.js';
 import { FILES } from '../../../runner/store/run-folder.js';
@@ -56,6 +56,7 @@ const MONITOR_NOTES = {
 const RUNNER_NOTES = {
   [AUDIT]: 'The final reads are made in the middle of the load, while no fault is in force.',
   [AUDIT_END]: 'The load goes on after an audit.',
+  [PROVED]: 'The check during the load has proved this `finding`. It stands even if a later check reaches a limit.',
   [VIOLATED]: 'The load ends, because the history already shows a violation.',
   [SHORTAGE]: `The load ends, because ${orList(RESOURCES.map(code))} is running short.`,
   patience: 'Nobody has stated how soon the system recovers, so from now on it gets at least `ms` milliseconds.',

@@ -17,6 +17,7 @@ import type { TargetOutline } from '../target.js';
 import { planContext } from './check-context.js';
 import { crashCheckers } from './crashes.js';
 import { isKnownIn } from './known.js';
+import { proofOf } from './proved.js';
 import { termCheckers } from './term-findings.js';
 import { trustedClientCheckers } from './trusted-client.js';
 
@@ -90,8 +91,15 @@ export class RunningJudge implements InterimJudge {
     return (judgement?.outcomes ?? []).flatMap((outcome, i) => {
       if (outcome.status !== 'judged' || outcome.result.valid !== false) return [];
       const { summary, anomalies } = outcome.result;
-      const findings = isAudited ? anomalies : standing(checkers[i] as Checker, outcome.result, history);
-      return findings.length === 0 ? [] : { summary, ...consequencesOf(findings, plan, this.#parts) };
+      const checker = checkers[i] as Checker;
+      const lasting = standing(checker, outcome.result, history);
+      const findings = isAudited ? anomalies : lasting;
+      if (findings.length === 0) return [];
+      const consequences = consequencesOf(findings, plan, this.#parts);
+      // A finding of an audit is final only if the run ends with that audit.
+      const proved = preferWanted(consequences.isWanted ? findings : lasting, plan);
+      const proof = proved.length > 0 && { proof: proofOf(checker, outcome.result, proved, plan) };
+      return { summary, ...consequences, ...proof };
     });
   }
 }
@@ -111,6 +119,12 @@ function mayBeKnown(finding: Anomaly, plan: Plan): boolean {
   // A node that still has a deleted key may yet drop it.
   if (finding.kind === KEY_CAME_BACK) return isKnownIn(plan, STALE_AFTER_DELETE);
   return LOSS_SYMPTOMS.includes(finding.kind) && isKnownIn(plan, LOST_WRITE);
+}
+
+/** Those that the run looks for, or all if there are none. */
+function preferWanted(findings: readonly Anomaly[], plan: Plan): readonly Anomaly[] {
+  const wanted = findings.filter((finding) => consequencesOf([finding], plan, undefined).isWanted);
+  return wanted.length > 0 ? wanted : findings;
 }
 
 /** A suite may wait for a certain finding, and a workload with parts waits for one in each. */

@@ -24,6 +24,7 @@ import { tiersOf } from '../../store/tiers.js';
 import { plannedCheckers } from '../../registry/promised.js';
 import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';
+import type { Proof } from '../record/provision.js';
 import type { RunOutcome } from '../record/record.js';
 import type { TargetOutline } from '../target.js';
 import { isUsersSystem, type TargetTraits } from '../target-traits.js';
@@ -42,6 +43,7 @@ import { unlessEndedEarly } from './ended-early.js';
 import { unlessNeverServed } from './never-served.js';
 import { withOwnSideChecked } from './own-side.js';
 import { roundsAndPortion } from './portion.js';
+import { onlyProofs, proofsIn, withProofs } from './proved.js';
 import { burstsIn } from './rates.js';
 import { replicasChecker } from './replicas.js';
 import { optionalNemeses, playedRounds } from './rounds.js';
@@ -85,7 +87,7 @@ export async function judgeRun(
 ): Promise<StoredResults> {
   const clock = realClock();
   const checked = await runCheckers(target, plan, recorded, facts, limits);
-  if (checked === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs));
+  if (checked === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs), proofsIn(recorded.notes, plan));
   const results = {
     ...resultsOf(target, plan, facts, checked, limits.deadline),
     checkMs: Math.round(clock.now() / NS_PER_MS),
@@ -135,8 +137,12 @@ async function runCheckers(
     namesNemeses: plan.namesNemeses === true,
   };
   const context = { ...setting, brokenKeys: workload.brokenKeys?.(paired, setting) };
-  const fair = withOwnSideChecked(unlessCopiesUnseen(checkers, paired), paired, { ...facts, plan }, promised);
-  const judged = markKnown(await judge(fair, paired, context), plan);
+  const fair = (some: readonly Checker[]): readonly Checker[] =>
+    withOwnSideChecked(unlessCopiesUnseen(some, paired), paired, { ...facts, plan }, promised);
+  const found = await judge(fair(checkers), paired, context);
+  const rejudge = (checker: Checker): Promise<Judgement> =>
+    judge(fair([checker]), paired, { ...context, deadline: undefined, timeLimitMs: Infinity });
+  const judged = markKnown(await withProofs(found, checkers, proofsIn(notes, plan), rejudge), plan);
   const isViolated = judged.valid === false && judged.kind === 'safety';
   const mayBeFaultFree = isViolated && workload.choosesExamples !== true;
   const led = mayBeFaultFree ? await preferFaultFree(judged, promised, history, context) : { judgement: judged };
@@ -267,16 +273,19 @@ function checkWarnings(
 export function unjudgedRun(
   { runId, nodes, troubles, interrupted, durationMs }: RunOutcome & Pick<RunFacts, 'runId' | 'durationMs'>,
   result: CheckResult,
+  proofs: readonly Proof[] = [],
 ): StoredResults {
-  const { sentence: headline, cause, advice } = resultAnswer(result);
+  const proved = onlyProofs(proofs, result);
+  const checker = storedChecker(proved ?? { name: 'time-limit', judges: 'safety', status: 'judged', result });
+  const { sentence: headline, cause, advice } = resultAnswer(checker);
   return {
     format: 1,
     runId,
-    verdict: 'unknown',
+    verdict: proved === undefined ? 'unknown' : 'invalid',
     headline,
     ...defined({ cause, advice }),
     kind: 'safety',
-    checkers: [storedChecker({ name: 'time-limit', judges: 'safety', status: 'judged', result })],
+    checkers: [checker],
     operations: [],
     events: 0,
     faults: [],

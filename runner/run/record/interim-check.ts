@@ -1,5 +1,5 @@
 import { messageOf } from '../../../src/errors.js';
-import { NEWS, VIOLATED } from '../../../src/history/notes.js';
+import { NEWS, PROVED, VIOLATED } from '../../../src/history/notes.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { heeding } from '../../../src/time/within.js';
 import type { InterimJudge, InterimViolation } from './provision.js';
@@ -14,6 +14,8 @@ export class InterimCheck implements AsyncDisposable {
   readonly #stop = new AbortController();
   readonly #signal: AbortSignal;
   readonly #watching: Promise<void>;
+  /** The kinds of finding that have a note. A load that goes on may show each of them many times. */
+  readonly #proved = new Set<string>();
 
   constructor(
     private readonly recording: Recording,
@@ -33,7 +35,9 @@ export class InterimCheck implements AsyncDisposable {
     const violation = await heeding(this.#signal, this.judge.check(isAudited)).catch((error: unknown) =>
       this.#giveUp(error),
     );
-    if (violation === undefined || violation.isKnown === true || this.#signal.aborted) return false;
+    if (violation === undefined || this.#signal.aborted) return false;
+    this.#noteProof(violation);
+    if (violation.isKnown === true) return false;
     recording.isViolated = true;
     if (!violation.isWanted) {
       this.#endParts(violation);
@@ -48,6 +52,13 @@ export class InterimCheck implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort(new Error('the history is no longer checked'));
     await this.#watching;
+  }
+
+  #noteProof({ proof, isWanted }: InterimViolation): void {
+    if (proof === undefined) return;
+    const kind = `${proof.checker} ${proof.finding.kind} ${isWanted}`;
+    if (!this.#proved.has(kind)) this.recording.recorder.note('runner', PROVED, proof);
+    this.#proved.add(kind);
   }
 
   #endParts({ brokenParts = {} }: InterimViolation): void {

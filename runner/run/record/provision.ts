@@ -93,7 +93,19 @@ export interface OpeningFinding {
   readonly stands: boolean;
 }
 
+/** A finding of the check during the load, as the history notes it. */
+export interface Proof {
+  readonly checker: string;
+  /** The promise of the plan, if it has one. */
+  readonly promise?: string;
+  readonly finding: Anomaly;
+  /** The data for its picture on the explanation page. */
+  readonly drawing?: unknown;
+}
+
 export interface InterimViolation {
+  /** Absent if later events may yet undo the findings. */
+  readonly proof?: Proof;
   /** The parts of the workload that have a finding, each with its title. */
   readonly brokenParts?: Readonly<Record<string, string>>;
   readonly summary: string;
