@@ -94,7 +94,7 @@ describe('the finding that leads', () => {
     const history = History.from(events.map((event, index) => ({ ...event, index, time: index }) as Op));
     const context = { ...LIMITS, ...planContext(plan, history.notes) };
     const found = await judge([checker], history, context);
-    const { judgement } = await preferFaultFree(found, [checker], new AnalyzedHistory(history), context);
+    const { judgement } = await preferFaultFree(found, [checker], new AnalyzedHistory(history, undefined), context);
     const [result] = judgement.outcomes.flatMap((outcome) => (outcome.status === 'judged' ? outcome.result : []));
     return { ...result!, lead: simplestFirst(result!.anomalies)[0]!, explained: parseExplained(result!) };
   }

@@ -29,7 +29,7 @@ const ANY_STATE: StateSet = [];
 const STATES_SHOWN = 4;
 
 export function hasBuiltInRules(model: AnyModel): boolean {
-  return Object.values(models).some(({ step }) => step === model.step);
+  return Object.values(models).some((builtIn) => builtIn.step === model.step);
 }
 
 /** Whether an unknown outcome is certain to allow all that a known one does. `apply` never sees the result. */
