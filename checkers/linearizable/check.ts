@@ -43,8 +43,8 @@ export function checkOperations(
 /**
  * Checks a history against a model. Linearizability is local (Herlihy & Wing), so each key is checked separately. A
  * plain search proves most short keys valid. Of the rest, keys with unique written values use the linear register
- * algorithm or the model's own algorithm. The others are searched in turns, smallest first. Throws FaultlineError (usage)
- * for an unknown model or operation. `clock` measures the time limit and defaults to real time.
+ * algorithm or the model's own algorithm. The others are searched in turns, smallest first. Throws FaultlineError
+ * (usage) for an unknown model or operation. `clock` measures the time limit and defaults to real time.
  */
 export function checkTable(
   table: OpTable,

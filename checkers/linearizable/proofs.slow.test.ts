@@ -31,8 +31,12 @@ function caseOf(seed: number, style: (typeof STYLES)[number]) {
     if (style === 'faithful step') return next;
     return style === 'arbitrary step' ? ifUnknown : state;
   };
+  const apply = (state: number, op: Pick<ModelOp, 'argument'>) => {
+    const { state: next, result } = cell(state, op);
+    return { state: next, result };
+  };
   const parts = { name: 'random', operations: { call: 'a row of the table -> a number' }, init: () => 0 };
-  const model = defineModel<number>(style === 'apply' ? { ...parts, apply: cell } : { ...parts, step });
+  const model = defineModel<number>(style === 'apply' ? { ...parts, apply } : { ...parts, step });
   const service = {
     init: 0,
     ask: () => ({ f: 'call', value: random.int(table.length) }),
@@ -180,6 +184,17 @@ describe('the proof for a sum', () => {
   it.each([0, 200])('has the wrong answer if a correct one has seen its effect, after %i calls', (count) => {
     const calls: Call[] = [...times(count, () => [['add', 1, null]]), ['next', null, -1, 1], ['read', null, count + 1]];
     expect(proofOf(calls, sum).named).toContainEqual(['next', null, -1]);
+  });
+
+  it('holds whatever the others did, because apply never sees their results', () => {
+    const { message } = proofOf(
+      [
+        ['next', null, 1],
+        ['read', null, 0],
+      ],
+      sum,
+    );
+    expect(message).toMatch(/^These two operations cannot both be right, whatever the other operations did/);
   });
 
   it('names a lost addition late in a long history', () => {
