@@ -159,7 +159,9 @@ function promiseResult(level: Level, history: GivenHistory, limits: CallLimits):
     );
   const check = (table: OpTable, _: AnyModel, how: CheckOptions): CheckResult =>
     inTime(how, () => interpretedOperations(table, 'cas-register', how, (meant) => judgeLevel(level, meant, how)));
-  return runSync(judgment({ input, model: casRegisterModel, hasSeparateKeys: false, tableOf, check }, limits)).result;
+  // These promises do not depend on the order of different processes, so equal times need no search.
+  const checking = { input: { ...input, tied: undefined }, model: casRegisterModel, hasSeparateKeys: false };
+  return runSync(judgment({ ...checking, tableOf, check }, limits)).result;
 }
 
 /**

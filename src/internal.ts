@@ -46,7 +46,7 @@ export * from './history/objects.js';
 export { firstPosition, OperationList } from './history/operation-list.js';
 export { orderOf } from './history/order-of.js';
 export { callOrder, type CallColumns } from './history/call-order.js';
-export { searchTies } from './history/tie-search.js';
+export { searchTies, type TieOutcome } from './history/tie-search.js';
 export { Ties } from './history/ties.js';
 export { harmByName } from './history/harm.js';
 export { RACE_KINDS, raceIn, STEERED, type RaceRecord, type RaceScene } from './history/race.js';

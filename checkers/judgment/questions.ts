@@ -7,6 +7,7 @@ import { callText, deadlineIn, msLeft, OutOfTime, until, type Deadline } from '.
 import type { KeyFinding } from '../linearizable/judge.js';
 import { doubtsAbout, type Doubt } from '../misreading/doubts.js';
 import { keyGuesses, otherModels, sampleOf, startGuesses, type Guess } from '../misreading/guesses.js';
+import { missingResultDoubts } from '../misreading/missing-results.js';
 import { oddOutcomesIn, type OddOutcome } from '../misreading/outcomes.js';
 import { beforePrinting, type Limits } from '../shared/budget.js';
 import { awaited, type Stages } from '../shared/stages.js';
@@ -105,6 +106,7 @@ class Suspect {
     return doubtsAbout(table, () => this.#sample(), {
       model,
       odd: asRecorded ? [] : this.#nearestFirst(oddOutcomesIn(table)),
+      missing: asRecorded ? [] : missingResultDoubts(table, isOwnModel, this.#blamed),
       mayBeKeyed: !asRecorded && !hasFixedValues,
       mayStartFilled: init === undefined && !isOwnModel && !hasFixedValues,
     });

@@ -2,6 +2,7 @@
 import type { CheckResult, OpTable } from '../../src/index.js';
 import { beforeDeadline, plural, type Deadline } from '../../src/internal.js';
 import type { AnyModel } from '../linearizable/model.js';
+import { withResultsRemark } from '../own-model/missing-results.js';
 import { awaited, type Stages } from '../shared/stages.js';
 import { evidenceIn, unjudgedWords, type Evidence } from '../stats/evidence.js';
 import { unseenWrites, type Subject } from '../stats/unseen-writes.js';
@@ -39,7 +40,7 @@ export function* weighed(
   const unseen = (): string | undefined => unseenWrites(table, { ...subject, model: models[0] });
   const needsEvidence = judged.valid === true && !isExcused;
   const missing = needsEvidence ? (evidence.missing ?? beforeDeadline(deadline, unseen)) : undefined;
-  const outcome = missing === undefined ? judged : unproven(judged, missing);
+  const outcome = missing === undefined ? withResultsRemark(judged, table, models[0]) : unproven(judged, missing);
 
   const failed = leavesOutFailed ? evidence.failed : 0;
   const verb = failed === 1 ? 'is' : 'are';

@@ -51,7 +51,7 @@ export interface HistoryOperation {
   readonly f: string;
   /** The argument, as JSON data. Defaults to null. */
   readonly value?: unknown;
-  /** The result, as JSON data. Defaults to null. */
+  /** The result, as JSON data, with undefined for null. Leave it out only for a change whose result is not known. */
   readonly result?: unknown;
   /**
    * The times of invocation and completion, from a single clock in any unit. Equal times count as concurrent,
@@ -78,7 +78,7 @@ export type HistoryCompletion = Omit<HistoryEvent, 'process' | 'f'> & Partial<Pi
 /** A validated history. */
 export interface Accepted {
   /** For operations, how their equal times were ordered, and the same history in another such order. */
-  readonly tied?: { readonly ties: Ties; reordered(ties: Ties): Accepted };
+  readonly tied?: { readonly ties: Ties; reordered(ties: Ties): Accepted } | undefined;
   /** The kind of item in the input array. */
   readonly noun: 'event' | 'operation';
   /** The client operations, in order of invocation. */
@@ -246,7 +246,7 @@ function isText(part: unknown): boolean {
 }
 
 /** An event that has no index yet. */
-type Draft = Omit<Op, 'index'>;
+type Draft = Omit<Op, 'index'> & { readonly lacksResult?: true };
 type Call = readonly [invoke: Draft, completion?: Draft];
 
 interface Begun {
@@ -313,7 +313,8 @@ function draftsOf(fields: Fields, item: number): Call {
   const invoke: Draft = { time: start, type: 'invoke', value: argument, ...common };
   if (end === undefined) return [invoke];
   const value = type === 'ok' ? dataIn(fields, 'result', where) : argument;
-  return [invoke, { time: end, type, value, ...common, ...errorIn(fields) }];
+  const completion: Draft = { time: end, type, value, ...common, ...errorIn(fields) };
+  return [invoke, type === 'ok' && !('result' in fields) ? { ...completion, lacksResult: true } : completion];
 }
 
 function timesIn({ start, end }: Fields, where: string): { readonly start: number; readonly end?: number } {

@@ -1,6 +1,6 @@
 /** Takes a history that was given to the library through the judgment of `faultline check`. */
 import { canonical, FaultlineError, type CheckResult, type Operation, type OpTable } from '../../src/index.js';
-import { capitalized, type Deadline } from '../../src/internal.js';
+import { capitalized, searchTies, Ties, type Deadline, type TieOutcome } from '../../src/internal.js';
 import { questioned, type Inquiry } from '../judgment/questions.js';
 import { weighed } from '../judgment/weighing.js';
 import type { CheckOptions } from '../linearizable/judge.js';
@@ -8,8 +8,9 @@ import type { AnyModel } from '../linearizable/model.js';
 import { isTransactionModel, modelOf } from '../linearizable/models/index.js';
 import { builtInName } from '../meaning/index.js';
 import type { Guess } from '../misreading/guesses.js';
+import { withUnknownResults } from '../own-model/missing-results.js';
 import { NO_VERDICT } from '../shared/no-verdict.js';
-import type { Stages } from '../shared/stages.js';
+import { awaited, type Stages } from '../shared/stages.js';
 import type { Accepted } from './given-history.js';
 import type { Result } from './results.js';
 
@@ -39,18 +40,44 @@ export interface Judgment {
 export function* judgment(checking: Checking, limits: CallLimits): Stages<Judgment> {
   const { input, model } = checking;
   const { initial } = limits;
-  const table = tableFor(checking, input.operations, initial);
+  const table = withUnknownResults(tableFor(checking, input.operations, initial), model, initial);
   const leavesOutFailed = !isTransactionModel(builtInName(model));
   const mayLackReads = input.isRecorded === true && table.size <= SHORT_PROGRAM;
   const subject = { table, models: [model], initial, leavesOutFailed, mayLackReads };
   const first = yield* weighed(subject, limits.deadline, () => checking.check(table, model, limits));
+  const { plan, remark } = first.result.valid === true ? yield* tieOutcome(checking, limits) : {};
+  if (plan !== undefined && input.tied !== undefined) {
+    const reordered = { ...input.tied.reordered(new Ties(plan)), tied: undefined };
+    return withRemark(yield* judgment({ ...checking, input: reordered }, limits), remark);
+  }
   const { result, question } = yield* questioned(first.result, inquiryOf(checking, table, limits), limits);
 
   const { valid, summary, anomalies, reason, details } = result;
   const located = anomalies.map((anomaly) => ({ ...anomaly, at: input.at(anomaly.ops) }));
   const unknowns = input.operations.filter(({ completion }) => (completion?.type ?? 'info') === 'info');
   const words = { ...(question && { question: question.text }), ...(reason?.advice && { advice: reason.advice }) };
-  return { result: { valid, summary, anomalies: located, unknownOutcomes: unknowns.length, ...words }, details, table };
+  const whole = { valid, summary, anomalies: located, unknownOutcomes: unknowns.length, ...words };
+  return withRemark({ result: whole, details, table }, remark);
+}
+
+/** Checks a valid history in other orders of its equal times. */
+function* tieOutcome(checking: Checking, limits: CallLimits): Stages<TieOutcome> {
+  const { input, model } = checking;
+  if (input.tied === undefined) return {};
+  const search = searchTies(input.tied.ties, input.operations.length);
+  let next = search.next();
+  while (next.done !== true) {
+    const { operations } = input.tied.reordered(next.value);
+    const table = withUnknownResults(tableFor(checking, operations, limits.initial), model, limits.initial);
+    const { valid } = yield* awaited(checking.check(table, model, { ...limits, explain: false }));
+    next = search.next(valid === 'unknown' ? undefined : valid);
+  }
+  return next.value;
+}
+
+function withRemark(judged: Judgment, remark: string | undefined): Judgment {
+  if (remark === undefined) return judged;
+  return { ...judged, result: { ...judged.result, summary: `${judged.result.summary}; ${remark}` } };
 }
 
 /** Returns a result that has a verdict. Otherwise throws FaultlineError `no-verdict`, unless that is allowed. */

@@ -91,8 +91,9 @@ export type Quick =
 /** Returns an operation in the form that models take. */
 export function modelOp(history: ObjectHistory, op: number): ModelOp {
   const { values } = history;
-  const known = history.ret[op] !== PENDING;
   const result = history.result[op] ?? -1;
+  // An operation may have taken effect without a recorded result. A model allows any result only if it is not `known`.
+  const known = history.ret[op] !== PENDING && (result >= 0 || history.table.result[history.row[op] ?? 0] !== -1);
   return {
     f: history.names[history.f[op] ?? 0] ?? '',
     argument: valueOf(values, history.argument[op] ?? 0, history.argument2[op] ?? -1),

@@ -26,6 +26,8 @@ export interface Openness {
   readonly model: string;
   /** The outcomes that may be wrong. The first is the best example. */
   readonly odd: readonly OddOutcome[];
+  /** The doubt about results that are not recorded, if there is one. */
+  readonly missing: readonly Doubt[];
   readonly mayBeKeyed: boolean;
   readonly mayStartFilled: boolean;
 }
@@ -38,6 +40,7 @@ export function doubtsAbout(table: OpTable, sample: () => readonly Operation[], 
     ...doubts.flatMap((first) => more(first.rewrite?.(sample()) ?? sample()).map((second) => both(first, second))),
   ];
   let doubts = outcomeDoubts(table, open.odd);
+  if (open.missing.length > 0) doubts = withOthers(doubts, () => open.missing);
   if (open.mayBeKeyed) doubts = withOthers(doubts, keyDoubts);
   if (open.mayStartFilled) doubts = withOthers(doubts, (operations) => startDoubts(operations, open.model, table));
   return doubts;
@@ -88,5 +91,6 @@ function both(first: Doubt, second: Doubt): Doubt {
     const rewritten = first.rewrite?.(operations) ?? operations;
     return second.rewrite?.(rewritten) ?? rewritten;
   };
-  return { ...second, ...first, question: `${first.question} ${second.question}`, rewrite };
+  const changed = first.changed && second.changed && { changed: [...first.changed, ...second.changed] };
+  return { ...second, ...first, ...changed, question: `${first.question} ${second.question}`, rewrite };
 }

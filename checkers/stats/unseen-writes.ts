@@ -87,7 +87,7 @@ function witnessOf(subject: Subject): Witness {
     // Only its steps tell what the operations of a user's model do. It need not know those that failed.
     return {
       isWrite: (invoke) => isChangeName(invoke.f) || holdsOrThrows(() => leavesStart(invoke, false)),
-      showsWrite: (invoke, result) => leavesStart(invoke, true, result),
+      showsWrite: (invoke, result) => leavesStart(invoke, result !== undefined, result),
     };
   }
   return {

@@ -14,6 +14,7 @@ import {
   MODELS,
   outOfTime,
   ownName,
+  withUnknownResults,
   type Evidence,
   type ModelRow,
   type TimedLimits,
@@ -233,7 +234,8 @@ async function readAs(
   }
   const { torn, initial, mapping, places } = read;
   const hasDoomedKeys = read.table.isOfRun === true && read.table.names.includes(DELETE_KEY);
-  const table = hasDoomedKeys ? withoutKeys(read.table, isDoomed) : read.table;
+  const kept = hasDoomedKeys ? withoutKeys(read.table, isDoomed) : read.table;
+  const table = withUnknownResults(kept, reading.row.sequential, options.init?.value);
   if (hasDoomedKeys)
     notice(context, `faultline: ${prefix}the keys that the run deleted are left out; check its folder to judge them`);
   assertSessions(table, level, reading.row.isLog);

@@ -63,7 +63,7 @@ const OPTIONS = {
   keyed: keyedOption,
   asRecorded: option({
     flag: '--as-recorded',
-    help: 'trust the outcome of an operation even if its error contradicts it, and never take a pair for [key value]',
+    help: 'trust outcomes that errors contradict, take a missing result for null, and take no pair for [key value]',
     parse: flag,
   }),
   order: orderOption,

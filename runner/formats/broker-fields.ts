@@ -38,8 +38,14 @@ export const MAY_FIND_NOTHING: readonly unknown[] = ['read', 'get', 'dequeue', '
 
 /** The error of an event. Many tests give the reason why an operation failed as its value: `:exhausted`. */
 export function errorIn({ type, f, value, error }: Readonly<Record<string, unknown>>): unknown {
-  return error ?? (type === 'fail' && typeof value === 'string' && MAY_FIND_NOTHING.includes(f) ? value : undefined);
+  const isReason = type === 'fail' && typeof value === 'string' && (MAY_FIND_NOTHING.includes(f) || isTimeout(value));
+  return error ?? (isReason ? value : undefined);
 }
+
+const TIMEOUT = /timed?[\W_]*out|deadline/i;
+
+/** Whether the value of a failed change says that no answer came. Any other text is taken for its argument. */
+export const isTimeout = (value: unknown): boolean => typeof value === 'string' && TIMEOUT.test(value);
 
 /**
  * Converts an error to {code, message}. It may be a keyword, a string, a number, [code "message"] or such an object.

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { checkLinearizable } from '../../checkers/library.js';
 import { Random } from '../../src/random/random.js';
 import { run } from '../../tests/command.js';
 import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
@@ -43,6 +44,7 @@ const READERS: Readonly<Record<string, (calls: readonly Call[]) => Promise<unkno
   operations: (calls) => isValidBy(lines(calls.toReversed())),
   'sorted operations': (calls) => isValidBy(lines(calls), '--order', 'time'),
   'sorted events': (calls) => isValidBy(lines(eventsOf(calls)), '--order', 'time'),
+  'the library': async (calls) => checkLinearizable(calls.toReversed(), 'register', { initial: null }).valid,
   'a map': (calls) => isValidBy(lines(calls), '--map', AS_IT_IS),
 };
 

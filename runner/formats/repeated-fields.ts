@@ -41,6 +41,7 @@ const SYNONYMS = {
 };
 /** The value of any other completion may repeat the argument. */
 const OF_ANSWERED_READ = synonymsOf(...COMMON, [...RESULT_NAMES, 'value', 'val', 'v']);
+const ANSWERING = [...READS, 'dequeue', 'pop', 'extract-min'];
 const HINT = 'Remove one of them.';
 const SYNONYM_HINT = 'Both names mean the same. Remove or rename one of them, or choose one with --map.';
 
@@ -58,7 +59,7 @@ export function assertNoRepeatedName(text: string, data: unknown, source: string
 /** The cause and remedy if a field of a client's record was not read, and contradicts one with the same meaning. */
 export function synonymProblemIn(written: Fields, read: Read): readonly [message: string, hint: string] | undefined {
   if (read.ignored === undefined || !mayBeClient(read.process ?? 0)) return undefined;
-  const synonyms = read.type === 'ok' && READS.includes(read.f) ? OF_ANSWERED_READ : SYNONYMS[read.type];
+  const synonyms = read.type === 'ok' && ANSWERING.includes(read.f) ? OF_ANSWERED_READ : SYNONYMS[read.type];
   for (const name of read.ignored) {
     const group = synonyms.get(bareName(name));
     const value = written[name] ?? null;

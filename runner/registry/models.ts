@@ -16,6 +16,7 @@ export {
   type Guarantee,
   type ModelRow,
 } from '../../checkers/model-table.js';
+export { withUnknownResults } from '../../checkers/own-model/missing-results.js';
 export { assertOrdered } from '../../checkers/misreading/sets.js';
 export { assertShapes } from '../../checkers/misreading/shapes.js';
 export { beforePrinting, outOfTime, UNEXPLAINED } from '../../checkers/shared/budget.js';

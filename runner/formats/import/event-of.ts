@@ -58,6 +58,7 @@ export function eventOf(written: Fields, source: string, place: Place): ForeignE
     node: node === null ? undefined : nodeName(node),
     final: isMarkedFinal(fields) || undefined,
     error,
+    lacksResult: (type === 'ok' && fields.value === undefined) || undefined,
     ignored,
   };
   const problem = synonymProblemIn(written, event);

@@ -17,6 +17,8 @@ export interface ForeignEvent {
   readonly node?: string | undefined;
   readonly final?: true | undefined;
   readonly error?: OpError | undefined;
+  /** Set on an `ok` whose record has no result. Its value is then that of the record, or null. */
+  readonly lacksResult?: true | undefined;
   /** The names of its other fields. */
   readonly ignored?: readonly string[] | undefined;
   /** Set if the process is made up, because the client is unknown or has another operation open. */

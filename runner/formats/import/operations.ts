@@ -8,11 +8,11 @@ import type { IsOperation } from '../../../src/history/table/index.js';
 import type { Ties } from '../../../src/history/ties.js';
 import { hasSendsOrPolls, READS, REFUSED_IF_FALSE } from '../broker-fields.js';
 import type { Clock } from '../clock.js';
+import type { OrderWatch } from '../event-order.js';
 import { ARGUMENT_NAMES, FOUND, hasZone, NAMES, renamed, RESULT_NAMES, TIME_NAMES, type Fields } from '../fields.js';
 import { isError, OUTCOME_NAMES, outcomeOf, splitFlags, typeCalled, type Claim } from '../outcome.js';
 import type { Period } from '../period.js';
 import { synonymProblemIn } from '../repeated-fields.js';
-import type { ImportOptions } from './assemble.js';
 import { Calls, Origin, type Moment } from './calls.js';
 import { eventOf, numberInText } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
@@ -58,6 +58,12 @@ const HINT =
 const UNCLEAR_HINT =
   'Add an error such as "key not found", or a type: "fail" if it had no effect, "info" if that is unknown.';
 
+interface OperationsOptions extends Pick<OrderWatch, 'period' | 'ties'> {
+  readonly source: string;
+  readonly isOperation?: IsOperation;
+  readonly clock: Clock;
+}
+
 /** The events of a record, and its times as it gives them. */
 interface Call {
   readonly invoke: ForeignEvent;
@@ -92,7 +98,7 @@ export class Operations {
   /** Counts Porcupine's events, which have an order but no times. */
   #logicalTime = 0;
 
-  constructor({ source, isOperation = () => false, period, clock, ties }: ImportOptions & { readonly clock: Clock }) {
+  constructor({ source, isOperation = () => false, period, clock, ties }: OperationsOptions) {
     this.#ties = ties;
     this.clock = clock;
     this.#period = period;
@@ -294,11 +300,15 @@ export class Operations {
     const error = hasError ? (fields.error ?? null) : null;
     const type = fields.type ?? (hasError ? outcomeOf(f, claim, error) : 'ok');
     const partialResult = hasSendsOrPolls(fields.result) ? fields.result : null;
-    if (type !== 'ok') return eventOf({ ...call, type, error, value: partialResult }, this.#source, place);
+    // As in an event, the result of a failure may be its reason.
+    const value = type === 'fail' && typeof fields.result === 'string' ? fields.result : partialResult;
+    if (type !== 'ok') return eventOf({ ...call, type, error, value }, this.#source, place);
     if (isMissing(fields.type) && claim === 'unsuccessful' && !explainsFailure(fields, f))
       throw formatError(this.#source, place, `this ${f} did not succeed, but nothing says why`, UNCLEAR_HINT);
     const completion = { ...call, ...(claim && { status: claim }), type, error, found: fields.found };
-    return eventOf({ ...completion, value: answerOf(fields, f) }, this.#source, place);
+    const event = eventOf({ ...completion, value: answerOf(fields, f) }, this.#source, place);
+    const lacksResult = fields.result === undefined && fields.found !== false && claim !== 'unsuccessful';
+    return lacksResult && event.type === 'ok' ? { ...event, lacksResult } : event;
   }
 
   /** Reads whose answers are in an unknown field would all seem to have found nothing. */
@@ -357,7 +367,7 @@ function explainsFailure({ found }: Fields, f: string): boolean {
   return REFUSED_IF_FALSE.includes(f) || (READS.includes(f) && found === false);
 }
 
-/** Without a result, the value is both the argument and the answer, as in Jepsen's events. */
+/** Without a result, the value may be the answer, as in Jepsen's events. `lacksResult` lets the judgment doubt that. */
 function answerOf({ result, value }: Fields, f: string): unknown {
   return result === undefined || f === 'txn' ? (result ?? value) : result;
 }

@@ -1,6 +1,6 @@
 import type { ReadOp } from '../../../src/history/table/index.js';
 import { READS } from '../broker-fields.js';
-import { hasZone, nanosecondDigits, type Fields } from '../fields.js';
+import { hasZone, isResultName, nanosecondDigits, type Fields } from '../fields.js';
 import type { Assembler } from '../import/assemble.js';
 import type { Moment } from '../import/calls.js';
 import { keyOf, nodeName, numberInText } from '../import/event-of.js';
@@ -66,7 +66,12 @@ export class MappedCalls {
   #dependsOnValues({ completion }: CallForm, output: Fields): boolean {
     // A list may be the part of a result that came before the failure.
     if (completion.type === 'info') return Object.values(output).some(Array.isArray);
-    if (completion.type === 'fail') return Object.values(output).flat().some(Array.isArray);
+    if (completion.type === 'fail') {
+      const mayBeReason = (name: string): boolean => isResultName(name) && typeof output[name] === 'string';
+      return (
+        Object.values(output).flat().some(Array.isArray) || (!completion.error && Object.keys(output).some(mayBeReason))
+      );
+    }
     return !this.#operations.hasAnswers && completion.ignored !== undefined && READS.includes(completion.f);
   }
 
@@ -88,7 +93,7 @@ export class MappedCalls {
     const at = SLOTS * (content % PAGE_CALLS);
     const form = page[at + SLOT.form] as CallForm;
     if (!form.isPlain) return undefined;
-    const { type, f, ignored } = isInvoke ? form.invoke : form.completion;
+    const { type, f, ignored, lacksResult } = isInvoke ? form.invoke : form.completion;
     const key = page[at + SLOT.key];
     const value = page[at + (isInvoke ? SLOT.argument : SLOT.result)];
     const output = page[at + SLOT.output] as number;
@@ -98,6 +103,7 @@ export class MappedCalls {
         ? { index, time, process, type, f, value, output }
         : { index, time, process, type, f, value, output, key: keyOf(key) };
     if (ignored !== undefined) op.ignored = ignored;
+    if (lacksResult) op.lacksResult = true;
     if (isStray) op.isStray = true;
     return op;
   }
@@ -106,7 +112,7 @@ export class MappedCalls {
     const page = this.#pages[Math.floor(content / PAGE_CALLS)] as unknown[];
     const at = SLOTS * (content % PAGE_CALLS);
     const form = page[at + SLOT.form] as CallForm;
-    const { type, f, final, error, ignored } = isInvoke ? form.invoke : form.completion;
+    const { type, f, final, error, ignored, lacksResult } = isInvoke ? form.invoke : form.completion;
     const key = page[at + SLOT.key];
     const node = page[at + SLOT.node];
     return {
@@ -121,6 +127,7 @@ export class MappedCalls {
       final,
       error,
       ignored,
+      lacksResult,
       isStray: isStray || undefined,
     };
   }

@@ -3,6 +3,7 @@ import type { Circumstances } from '../../../src/history/table/circumstances.js'
 import type { TableBuilder } from '../../../src/history/table/index.js';
 import { OUTCOME } from '../../../src/history/table/op-table.js';
 import type { Codes } from '../../../src/history/transactions/codes.js';
+import { isTimeout } from '../broker-fields.js';
 import type { EventOrder } from '../event-order.js';
 import { isResultName, nanosecondsOf, NAMES, type Fields } from '../fields.js';
 import { Errors } from './errors.js';
@@ -196,6 +197,7 @@ export class EventScanner extends RecordScanner<Layout> {
     if (layout.type !== TYPE.ok) return this.#addFailure(layout, process, row);
     const value = this.#lookUpValue(layout);
     if (Number.isNaN(value) || this.answer?.(value, row) === false) return false;
+    if (layout.lacksResult) this.#builder.noteMissingResult(this.events);
     this.#builder.complete(this.events, process, OUTCOME.ok, this.first, this.#second);
     return true;
   }
@@ -209,6 +211,7 @@ export class EventScanner extends RecordScanner<Layout> {
       const repeatsArgument = this.repeats?.(value, row) ?? builder.hasArgument(row, this.first, this.#second);
       if (!repeatsArgument) return false;
     }
+    if (layout.mayHaveReason && isTimeout(this.#codes.decode(this.fields[layout.value] as number))) return false;
     const { errors } = this.reader;
     const error = layout.hasError ? (this.fields[FIELD.error] as number) : 0;
     // With --keyed, the full reader takes the reason from the value if the error is empty.

@@ -19,6 +19,7 @@ export interface SampleEvent extends Marks {
   readonly time?: number | undefined;
   readonly node?: string | undefined;
   readonly error?: OpError | undefined;
+  readonly lacksResult?: true | undefined;
   readonly ignored?: readonly string[] | undefined;
 }
 
@@ -56,6 +57,9 @@ export class Layout<Event extends SampleEvent = SampleEvent> {
   readonly marks: number;
   /** Whether the value says why the operation failed, such as `:exhausted`. */
   readonly hasReason: boolean;
+  /** Whether only some texts would. */
+  readonly mayHaveReason: boolean;
+  readonly lacksResult: boolean;
 
   private constructor(event: Event, sample: Sample) {
     const variable = sample.variableOf(event.value);
@@ -70,6 +74,8 @@ export class Layout<Event extends SampleEvent = SampleEvent> {
     this.hasNode = event.node !== undefined;
     this.marks = marksOf(event);
     this.hasReason = event.error !== undefined && variable !== undefined && event.error.code === event.value;
+    this.mayHaveReason = event.type === 'fail' && !event.error && typeof event.value === 'string' && !this.hasSteps;
+    this.lacksResult = event.lacksResult === true;
     this.hasError = event.error !== undefined && !this.hasReason;
   }
 

@@ -2,7 +2,7 @@ import type { Key, OpError, ProcessId } from '../../../src/history/op.js';
 import type { TableBuilder } from '../../../src/history/table/index.js';
 import { doubled } from '../../../src/history/transactions/pairs.js';
 import { COMMA, isDigit } from '../ascii.js';
-import { READS } from '../broker-fields.js';
+import { errorIn, errorOf, READS } from '../broker-fields.js';
 import type { Fields } from '../fields.js';
 import type { Moment } from '../import/calls.js';
 import type { ForeignEvent } from '../import/foreign-event.js';
@@ -175,11 +175,14 @@ export class OperationScanner extends RecordScanner<CallLayout> {
   }
 
   #eventOf(layout: Layout<ForeignEvent>, stepsOffset: number): ForeignEvent {
-    const error = layout.hasError ? this.reader.errors.decode(this.fields[FIELD.error] as number) : undefined;
     const { error: _ofSample, ...event } = layout.event;
+    const value = this.#valueOf(layout, stepsOffset);
+    const error = layout.hasError
+      ? this.reader.errors.decode(this.fields[FIELD.error] as number)
+      : errorOf(errorIn({ ...event, value }));
     return {
       ...event,
-      value: this.#valueOf(layout, stepsOffset),
+      value,
       ...(layout.hasKey && { key: this.#decoded(FIELD.key) as Key }),
       ...(layout.hasNode && { node: this.#decoded(FIELD.node) as string }),
       ...(error && { error }),

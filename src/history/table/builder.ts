@@ -28,6 +28,8 @@ const OUTCOMES: Readonly<Record<Exclude<OpType, 'invoke'>, number>> = {
 export interface ReadOp extends Op {
   /** The names of its fields that were not read. */
   readonly ignored?: readonly string[];
+  /** Set on an `ok` whose record has no result. Its value is then that of the record, or null. */
+  readonly lacksResult?: true;
   /** Set if its process is made up. */
   readonly isStray?: true;
   /** Set on the completions of a file without invocations, until the reader has made those up. */
@@ -55,6 +57,7 @@ export class TableBuilder {
   readonly #nameIds = new Map<string, number>();
   readonly #keyIds = new Map<unknown, number>();
   readonly #slots: ProcessSlots;
+  #withoutResult: Uint8Array | undefined;
   #rows: number;
   #isOfRun = false;
   #hasTime = true;
@@ -143,6 +146,7 @@ export class TableBuilder {
     }
     if (error !== undefined) this.ignore('error');
     if (error !== undefined && type === 'ok') this.#errorsOfSuccesses.set(op.index, error);
+    if (op.lacksResult === true) this.noteMissingResult(op.index);
     this.#noteSet(op);
     this.addValue(op, process);
   }
@@ -151,6 +155,13 @@ export class TableBuilder {
     const place = placeOfSet(value);
     if (place === undefined || this.#sets.some((use) => use.f === f && use.place === place)) return;
     this.#sets.push({ event: index, f, place });
+  }
+
+  /** Notes that the record of the completion with this index has no result. */
+  noteMissingResult(index: number): void {
+    let marks = (this.#withoutResult ??= new Uint8Array(2 * this.#rows));
+    while (index >= marks.length) marks = this.#withoutResult = doubled(marks);
+    marks[index] = 1;
   }
 
   /** Notes that a client's event has a field that is not read. */
@@ -197,11 +208,12 @@ export class TableBuilder {
   /** Keeps what the value of a `fail` or `info` says about the steps of a row, which is -1 if none is open. */
   protected addPartialResult?(value: unknown, row: number): void;
 
-  /** Adds an invocation, or a completion as `ok`. */
+  /** Adds an invocation, or a completion as `ok`, whose value is undefined if its result is not known. */
   protected addValue(op: Op, process: number): void {
     const { type } = op;
     const pair = Array.isArray(op.value) && op.value.length === 2 ? (op.value as readonly unknown[]) : undefined;
-    const first = this.values.id(pair === undefined ? op.value : pair[0]);
+    const isUnknown = type === 'ok' && op.value === undefined;
+    const first = isUnknown ? -1 : this.values.id(pair === undefined ? op.value : pair[0]);
     const second = pair === undefined ? -1 : this.values.id(pair[1]);
     if (type === 'invoke') this.invoke(op.index, process, this.nameId(op.f), this.keyId(op.key), first, second);
     else this.complete(op.index, process, OUTCOME.ok, first, second);
@@ -270,6 +282,7 @@ export class TableBuilder {
       ignoredFields: [...this.#ignoredFields],
       errorsOfSuccesses: this.#errorsOfSuccesses,
       sets: this.#sets,
+      withoutResult: this.#withoutResult,
       otherWrites: this.#otherWrites,
       hasTime: this.#hasTime,
       f: this.#f.subarray(0, size),

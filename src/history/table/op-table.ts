@@ -51,6 +51,8 @@ export interface OpTable {
   readonly strays?: number;
   /** The writes in a file whose outcome is unknown, and whose completion has another value than their invocation. */
   readonly otherWrites?: readonly OtherWrite[];
+  /** By event index, 1 for each `ok` whose record has no result. The table has the record's value, or null. */
+  readonly withoutResult?: Uint8Array | undefined;
   /** False if the order of events says nothing about real time, as in formats that record only sessions. */
   readonly hasTime?: boolean;
   /** The time of each client event by its index, in nanoseconds. Only if the checker has asked for it. */
