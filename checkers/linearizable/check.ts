@@ -8,7 +8,9 @@ import {
   type OpTable,
 } from '../../src/index.js';
 import { plural, showCount } from '../../src/internal.js';
-import { withSoundHints, type Task } from '../own-model/hints.js';
+import { withSoundHints } from '../own-model/hints.js';
+import type { Task } from '../own-model/task.js';
+import { withEnoughBreadth } from '../own-model/widening.js';
 import {
   atMost,
   beforePrinting,
@@ -52,7 +54,9 @@ export function checkTable(
   options: CheckOptions,
   clock?: Clock,
 ): CheckResult {
-  return withSoundHints({ table, model: modelOf(model), options, clock }, checkAsGiven);
+  return withSoundHints({ table, model: modelOf(model), options, clock }, (task) =>
+    withEnoughBreadth(task, checkAsGiven),
+  );
 }
 
 function checkAsGiven({ table, model, options, clock }: Task): CheckResult {

@@ -1,4 +1,5 @@
 import type { AnomalyEdge, ModelOp, SequentialModel } from '../../src/index.js';
+import type { Breadth } from '../own-model/several.js';
 import type { Budget } from '../shared/budget.js';
 import type { Bearing } from './bearing.js';
 import type { ObjectHistory, Quick } from './object-history.js';
@@ -17,6 +18,8 @@ export interface Model<S> extends SequentialModel<S> {
   readonly isOwn?: true;
   /** Whether different states may have the same key. See StateIds. */
   readonly keyIsHash?: boolean;
+  /** Limits the sets of states, if the model may allow several next states. */
+  readonly breadth?: Breadth;
   /** The reasons that the model gives for refusing an operation in a state. */
   reasons?(state: S, op: ModelOp): readonly string[];
   /** The role of each operation, if the model is a register. */

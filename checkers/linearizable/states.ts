@@ -1,3 +1,4 @@
+import { Several } from '../own-model/several.js';
 import type { Kinds } from './kinds.js';
 import type { AnyModel } from './model.js';
 import { MISSING, PairCache } from './pair-cache.js';
@@ -161,6 +162,7 @@ export class States {
 
 /** Estimates how many bytes a state adds. A model's objects share structure, but V8 copies a key to hash it. */
 function sizeOf(state: unknown, key: string): number {
+  if (state instanceof Several) return state.states.reduce<number>((sum, one) => sum + sizeOf(one, ''), key.length);
   const elementBytes = Array.isArray(state) ? 8 * state.length : 0;
   return STATE_BYTES + key.length + elementBytes + (typeof state === 'object' ? OBJECT_BYTES : 0);
 }

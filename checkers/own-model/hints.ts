@@ -2,30 +2,20 @@
  * Keeps a wrong hint of a user's model from changing a verdict. Each step of the search is compared with the hints. A
  * hint can also keep the search from taking the step that would contradict it, so a short search without hints follows.
  */
-import { tableOf, type CheckResult, type Clock, type Key, type OpTable } from '../../src/index.js';
-import type { CheckOptions } from '../linearizable/judge.js';
+import type { CheckResult, OpTable } from '../../src/index.js';
 import type { AnyModel, ModelOp } from '../linearizable/model.js';
 import { isSameState } from '../linearizable/state-ids.js';
 import { CHECK_EVERY, workClock } from '../shared/budget.js';
-import { Several } from './searchable.js';
+import { Several } from './several.js';
+import { invalidParts, type Check, type Task } from './task.js';
 import { attempt, THROWN } from './watch.js';
 
-/** A table to check, and how. */
-export interface Task {
-  readonly table: OpTable;
-  readonly model: AnyModel;
-  readonly options: CheckOptions;
-  readonly clock?: Clock | undefined;
-}
-
-type Check = (task: Task) => CheckResult;
 type Hint = 'observes' | 'overwrites' | 'leadsTo';
 
 const HINTS: readonly Hint[] = ['observes', 'overwrites', 'leadsTo'];
 /** A search without hints visits this many configurations, and a few more for each operation. */
 const CONFIGURATIONS = { least: 8192, perOperation: 2 };
-/** How many invalid keys are searched again, and the longest valid history that is. */
-const MAX_KEYS = 3;
+/** The longest valid history that is searched again. */
 const MAX_VALID = 50;
 
 /** Ends a check whose hints do not hold. */
@@ -89,19 +79,10 @@ function confirm(result: CheckResult, { table, model, options }: Task, check: Ch
   }
 }
 
-function partsToConfirm({ valid, details }: CheckResult, table: OpTable, model: AnyModel): readonly OpTable[] {
+function partsToConfirm(result: CheckResult, table: OpTable, model: AnyModel): readonly OpTable[] {
+  if (result.valid === false) return invalidParts(result, table);
   // Only `overwrites` lets an operation pass without a step.
-  if (valid !== false)
-    return valid === true && model.overwrites !== undefined && table.size <= MAX_VALID ? [table] : [];
-  const findings = details?.findings as readonly { readonly key?: Key; readonly valid: unknown }[];
-  const invalid = findings.filter((finding) => finding.valid === false).slice(0, MAX_KEYS);
-  return invalid.map(({ key }) => (table.keys.length === 1 ? table : tableOfKey(table, key)));
-}
-
-function tableOfKey(table: OpTable, key: Key | undefined): OpTable {
-  const id = table.keys.indexOf(key);
-  const rows = Array.from({ length: table.size }, (_, row) => row).filter((row) => table.key[row] === id);
-  return tableOf(rows.map((row) => table.operation(row)));
+  return result.valid === true && model.overwrites !== undefined && table.size <= MAX_VALID ? [table] : [];
 }
 
 function without(model: AnyModel, hints: readonly Hint[]): AnyModel {

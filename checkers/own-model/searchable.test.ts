@@ -59,6 +59,37 @@ describe('anyOf', () => {
     expect((await checkLinearizableParallel(historyOf([...lost, ['take', null, 'b']]), model)).valid).toBe(false);
   });
 
+  describe('with thousands of states', () => {
+    const lottery = modelOf('draw look', {
+      init: () => -1,
+      step(drawn, { f, result }) {
+        if (f === 'draw') return anyOf(Array.from({ length: 3000 }, (_, n) => n));
+        return drawn === result ? drawn : undefined;
+      },
+    });
+    const drawing = (result: number, key = 'a') =>
+      historyOf([
+        ['draw', null, null],
+        ['look', null, result],
+      ]).map((operation) => ({ ...operation, key }));
+
+    it('considers all of them', () => {
+      expect([0, 2999, 3000].map((n) => checkLinearizable(drawing(n), lottery).valid)).toEqual([true, true, false]);
+    });
+
+    it('blames no answer if they do not fit the memory limit', () => {
+      const validWith = (n: number) => checkLinearizable(drawing(n), lottery, { memoryLimitBytes: 2 ** 20 }).valid;
+      expect(validWith(0)).toBe(true);
+      expect(() => validWith(2999)).toThrow('do not fit the memory limit');
+    });
+
+    it('still finds the violation of another key', () => {
+      const history = [...drawing(2999), ...drawing(5, 'b').slice(1)];
+      const { anomalies } = checkLinearizable(history, lottery, { memoryLimitBytes: 2 ** 20 });
+      expect(anomalies).toMatchObject([{ key: 'b', at: [2] }]);
+    });
+  });
+
   it('gives several initial states', () => {
     const coin = modelOf('look', { init: () => anyOf([0, 1]), apply: (side) => ({ state: side, result: side }) });
     expect(check(coin, ['look', null, 1], ['look', null, 1]).valid).toBe(true);

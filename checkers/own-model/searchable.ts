@@ -7,19 +7,10 @@ import type { AnyModel, ModelOp } from '../linearizable/model.js';
 import { models } from '../linearizable/models/index.js';
 import { StateIds } from '../linearizable/state-ids.js';
 import { assertExact, assertExactState, ExactInputs, explainedError } from './exact.js';
+import { Breadth, Several } from './several.js';
 import { answersOf, withStep } from './watch.js';
 
-/** Two or more states that the object may be in, ordered by their keys. */
-export class Several {
-  readonly states: readonly unknown[];
-  readonly key: string;
-
-  constructor(keyed: readonly { readonly state: unknown; readonly key: string }[]) {
-    const sorted = keyed.toSorted((a, b) => Number(a.key > b.key) - Number(a.key < b.key));
-    this.states = sorted.map(({ state }) => state);
-    this.key = sorted.map(({ key }) => `\0${key.length}:${key}`).join('');
-  }
-}
+type Sets = Pick<AnyModel, 'key' | 'keyIsHash'> & { readonly breadth: Breadth };
 
 const STATES_SHOWN = 8;
 
@@ -30,7 +21,7 @@ export function searchable(written: AnyModel, used = written): AnyModel {
   const { name } = used;
   const inputs = new ExactInputs();
   const keyIsHash = !hasExactKey(written) && !builtIns.some((other) => other.key === written.key);
-  const keyed = { key, keyIsHash };
+  const sets = { key, keyIsHash, breadth: new Breadth() };
 
   function key(state: unknown): string {
     if (state instanceof Several) return state.key;
@@ -51,35 +42,38 @@ export function searchable(written: AnyModel, used = written): AnyModel {
   }
 
   function step(state: unknown, op: ModelOp): unknown {
-    if (!(state instanceof Several)) return asOne(ask(state, op), keyed);
-    const nexts = state.states.flatMap((one) => statesIn(ask(one, op)));
-    const isSame = nexts.length === state.states.length && nexts.every((next, i) => next === state.states[i]);
-    return isSame ? state : unionOf(nexts, keyed);
+    if (!(state instanceof Several)) return asOne(ask(state, op), sets);
+    const nexts = state.states.values().flatMap((one) => statesIn(ask(one, op)));
+    return unionOf(nexts, sets, state);
   }
 
   return {
     ...withStep(used, step),
-    ...keyed,
+    ...sets,
     ...hintsOf(used, inputs),
     isOwn: true,
-    init: (initial) => asOne(used.init(inputs.value(initial)), keyed),
+    init: (initial) => asOne(used.init(inputs.value(initial)), sets),
     reasons: (state, op) => membersOf(state).flatMap((one) => reasonsIn(ask(one, op))),
     show: (state) => shown(membersOf(state), used),
   };
 }
 
-function asOne(next: unknown, keyed: Pick<AnyModel, 'key' | 'keyIsHash'>): unknown {
-  return isMarked(next) ? unionOf(statesIn(next), keyed) : next;
+function asOne(next: unknown, sets: Sets): unknown {
+  return isMarked(next) ? unionOf(statesIn(next), sets) : next;
 }
 
-function unionOf(states: readonly unknown[], keyed: Pick<AnyModel, 'key' | 'keyIsHash'>): unknown {
-  if (states.length <= 1) return states[0];
-  const ids = new StateIds(keyed);
-  const different = states.flatMap((state) => {
-    const fresh = ids.states.length;
-    return ids.id(state) === fresh ? [{ state, key: ids.lastKey }] : [];
-  });
-  return different.length === 1 ? states[0] : new Several(different);
+/** Returns `before` itself if it has just these states, as it does after most reads. */
+function unionOf(states: Iterable<unknown>, sets: Sets, before?: Several): unknown {
+  const ids = new StateIds(sets);
+  const different: { readonly state: unknown; readonly key: string }[] = [];
+  for (const state of states) {
+    if (ids.id(state) < different.length) continue;
+    if (!sets.breadth.admits(different.length)) break;
+    different.push({ state, key: ids.lastKey });
+  }
+  if (different.length <= 1) return different[0]?.state;
+  const isSame = different.length === before?.states.length && before.states.every((one, i) => one === ids.states[i]);
+  return isSame ? before : new Several(different);
 }
 
 function membersOf(state: unknown): readonly unknown[] {
