@@ -18,8 +18,8 @@ export function refusalLoophole(watch: Watch): Loophole | undefined {
     },
     cause: `the function step of the model ${model.name} returned ${listOf(noes)}, which counts as the next state`,
     advice:
-      'Return wrong(reason) or undefined from step if the operation is impossible, and otherwise only the next state. If that is ' +
-      'the state, put it into an object, such as { value }.',
+      'Return wrong(reason) or undefined from step if the operation is impossible, and otherwise only the next ' +
+      'state. If that is the state, put it into an object, such as { value }.',
   };
 }
 
