@@ -7,7 +7,9 @@ import type { AnyModel } from './linearizable/model.js';
 import { modelOf } from './linearizable/models/index.js';
 import { builtInName, fitted, interpreted } from './meaning/index.js';
 import { audited, auditedAsync } from './own-model/audit.js';
+import { checkedByKeys } from './own-model/keys.js';
 import { beforePrinting, budgetOf, inTime, withDeadline, within } from './shared/budget.js';
+import { runAsync, runSync } from './shared/stages.js';
 
 /** Longer histories are not checked for weaker promises. */
 const MAX_FOR_PROMISES = 200_000;
@@ -28,13 +30,17 @@ export async function checkHistory(
 ): Promise<CheckResult> {
   const chosen = modelOf(model);
   const limits = withDeadline(options);
-  return auditedAsync(chosen, limits.initial, (used) => checkMeaning(table, used, limits, search));
+  const check = (keyed: OpTable, written: AnyModel): Promise<CheckResult> =>
+    auditedAsync(written, limits.initial, (used) => checkMeaning(keyed, used, limits, search));
+  return runAsync(checkedByKeys(table, chosen, limits, check));
 }
 
 /** Like checkHistory, but in this thread, and without weaker promises. */
 export function checkHistorySync(table: OpTable, model: string | AnyModel, options: CheckOptions): CheckResult {
   const limits = withDeadline(options);
-  return audited(modelOf(model), limits.initial, (used) => checkMeaning(table, used, limits, checkTable));
+  const check = (keyed: OpTable, written: AnyModel): CheckResult =>
+    audited(written, limits.initial, (used) => checkMeaning(keyed, used, limits, checkTable));
+  return runSync(checkedByKeys(table, modelOf(model), limits, check));
 }
 
 function checkMeaning<R extends CheckResult | Promise<CheckResult>>(

@@ -77,6 +77,8 @@ export const checkers: Readonly<Record<string, CheckerFactory>> = {
     const model = usersModelOf(chosen.model);
     const isRegister = REGISTERS.some((name) => model === modelOf(name));
     const checker = isRegister ? withLostWrites(linearizable(chosen), chosen.init) : linearizable(chosen);
+    // The monitor follows each key by itself.
+    if (model.spansKeys !== undefined) return checker;
     const monitored = withMonitor(checker, model, chosen.init);
     return model === modelOf('owner-mutex') ? withLeases(monitored) : monitored;
   },

@@ -31,7 +31,7 @@ export function linearizable({ model, init }: LinearizableOptions): Checker {
     judges: 'safety',
     // Later events cannot repair a prefix that is not linearizable.
     stands: () => true,
-    independentKeys: true,
+    independentKeys: chosen.spansKeys !== true,
     check: async (history, context) =>
       checkHistory(history.table, chosen, {
         initial: init === undefined ? context.initial : init,

@@ -42,8 +42,8 @@ export function noIn(value: unknown): No | undefined {
 }
 
 /** All that a model's `apply` allows. Empty if it has none. */
-export function answersOf(model: AnyModel, state: unknown, { f, argument }: ModelOp): readonly Applied[] {
-  return statesIn((model as Partial<ModelByAnswers<unknown>>).apply?.(state, { f, argument }) ?? undefined);
+export function answersOf(model: AnyModel, state: unknown, { f, key, argument }: ModelOp): readonly Applied[] {
+  return statesIn((model as Partial<ModelByAnswers<unknown>>).apply?.(state, { f, key, argument }) ?? undefined);
 }
 
 /** A copy of a model with another `step`. The original may be an instance of a class. */

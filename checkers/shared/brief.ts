@@ -31,7 +31,8 @@ export interface Finding extends Anomaly {
  * - `{did}`: what the node did, with the key: "returned 7 for k1", "accepted cas 7 → 9 on k1".
  * - `{0}`, `{1}` ...: `values`, as JSON.
  */
-export function brief(operation: Operation, template: string, ...values: readonly unknown[]): Brief {
+export function brief(checked: MaybePacked, template: string, ...values: readonly unknown[]): Brief {
+  const operation = checked.isPacked === true ? (checked.recorded ?? checked) : checked;
   const { invoke, completion, recorded = operation } = operation;
   const node = answeredBy(operation);
   const [from, to] = casOf(operation) ?? [];
@@ -55,6 +56,9 @@ export function brief(operation: Operation, template: string, ...values: readonl
   const sentence = fit(parts).replace(/^(the|node) /, (word) => capitalized(word));
   return { brief: sentence, culprit: invoke.index };
 }
+
+/** An operation whose argument may have been packed with its key for the search. It is then shown as recorded. */
+export type MaybePacked = Operation & { readonly isPacked?: true };
 
 /** Chooses the words of a template that depend on the operation. Only placeholders for names and values remain. */
 function wordedFor(operation: Operation, template: string): string {

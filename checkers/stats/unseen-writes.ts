@@ -79,8 +79,8 @@ function witnessOf(subject: Subject): Witness {
   const model = isOwn ? searchable(subject.model, madePure(subject.model)) : subject.model;
   const start = model.init(initial);
   const name = builtInName(model);
-  const leavesStart = ({ f, value }: Op, known: boolean, result?: unknown): boolean => {
-    const next = model.step(start, { f: isTransactionModel(name) ? 'txn' : f, argument: value, known, result });
+  const leavesStart = ({ f, key, value }: Op, known: boolean, result?: unknown): boolean => {
+    const next = model.step(start, { f: isTransactionModel(name) ? 'txn' : f, key, argument: value, known, result });
     return next === undefined || !isSameState(model, next, start);
   };
   if (isOwn) {

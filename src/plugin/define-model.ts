@@ -9,7 +9,7 @@ import { anyOf, isMarked, reasonsIn, statesIn, wrong, type AnyOf, type NextState
 const EXACT = Symbol.for('faultline.exactKey');
 
 /** The fields that all custom models have. */
-interface ModelParts<S> extends Pick<SequentialModel<S>, 'observes' | 'overwrites' | 'leadsTo'> {
+interface ModelParts<S> extends Pick<SequentialModel<S>, 'spansKeys' | 'observes' | 'overwrites' | 'leadsTo'> {
   readonly name: string;
   /** Defaults to the name. */
   readonly description?: string;
@@ -43,7 +43,7 @@ export interface ModelByAnswers<S> extends ModelParts<S> {
    * out `result` for an operation whose result is never checked. Otherwise give one in every state, with null for
    * "nothing".
    */
-  apply(state: S, op: { readonly f: string; readonly argument: unknown }): NextState<Answer<S>>;
+  apply(state: S, op: Pick<ModelOp, 'f' | 'key' | 'argument'>): NextState<Answer<S>>;
 }
 
 /** A model for operations with several possible results. See SequentialModel. */
@@ -89,7 +89,7 @@ export function hasExactKey(model: { readonly key?: unknown }): boolean {
 }
 
 function stepBy<S>(parts: ModelByAnswers<S>, state: S, op: ModelOp, seen?: Seen): NextState<S> {
-  const answer = parts.apply(state, { f: op.f, argument: op.argument }) ?? undefined;
+  const answer = parts.apply(state, { f: op.f, key: op.key, argument: op.argument }) ?? undefined;
   seen?.(answer);
   if (!isMarked(answer)) return answer === undefined ? undefined : stateAfter(parts.name, answer, op);
   const states = statesIn(answer).map((one) => stateAfter(parts.name, one, op));

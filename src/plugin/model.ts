@@ -1,6 +1,10 @@
+import type { Key } from '../history/op.js';
+
 /** An operation as a model sees it. */
 export interface ModelOp {
   readonly f: string;
+  /** The object that it is addressed to. Only a user's model gets it. See `spansKeys`. */
+  readonly key?: Key | undefined;
   readonly argument: unknown;
   /**
    * Whether the operation definitely took effect, with `result`. If false, it may take effect at any time after its
@@ -20,6 +24,11 @@ export interface SequentialModel<S> {
   readonly description: string;
   /** The supported operations, each with a description of its argument and result. */
   readonly operations: Readonly<Record<string, string>>;
+  /**
+   * For a model that reads the `key` of operations: true if one state holds all keys, which are then checked together,
+   * and false if each key has a state of its own. Without it, there is a verdict only if both ways agree.
+   */
+  readonly spansKeys?: boolean;
   /** Returns the initial state. If `initial` is undefined, the model uses its own default. */
   init(initial?: unknown): S;
   /** Returns a message if the operation is malformed. That counts as a usage error, not as a violation. */
