@@ -147,7 +147,7 @@ const CHUNKS = [
   },
   {
     name: 'models',
-    test: /\/checkers\/(check-history|stats\/evidence|linearizable\/mistyped|isolation\/words|\w+\/promises?)\.js$/,
+    test: /\/checkers\/(check-history|\w+\/(weighing|no-verdict|mistyped|promises?)|isolation\/words)\.js$/,
   },
   { name: 'formats', test: /\/dist\/runner\/formats\/(import\/open-history|read-history|scan\/scan-table)\.js$/ },
   { name: 'input', test: /\/dist\/commands\/check\/history-(input|path)\.js$/ },

@@ -210,9 +210,8 @@ describe('faultline check', () => {
       '{:process 0, :type :invoke, :f :write, :value [1 5]}{:process 0, :type :ok, :f :write, :value [1 ' +
       '5]}{:process 0, :type :invoke, :f :read, :value [2 nil]}{:process 0, :type :ok, :f :read, :value [2 nil]}';
     expect((await run(['check', '-', '--model', 'register', '--keyed'], tuples)).code).toBe(0);
-    expect(
-      (await run(['check', '-', '--model', 'register', '--keyed'], tuples.replace(/\[2 nil\]\}$/, '[2 7]}'))).code,
-    ).toBe(1);
+    const garbage = tuples.replace(/\[2 nil\]\}$/, '[2 7]}');
+    expect((await run(['check', '-', '--model', 'register', '--keyed', '--init', 'null'], garbage)).code).toBe(1);
   });
 });
 

@@ -73,8 +73,9 @@ function statesOf(model: string, accesses: readonly Access[], writers: Writers, 
     ({ f, type, result }) => type === 'ok' && REMOVALS.includes(f) && isStrange(result, writers),
   );
   if (strangeRemovals.length > 0) return contentsBefore(strangeRemovals, accesses, model);
+  const firstInDoubt = accesses.find((one) => isWrite(one) && (one.type ?? 'info') === 'info');
   return earlyReads(accesses)
-    .filter((read) => mayBeInitialValue(read, writers, early))
+    .filter((read) => mayBeInitialValue(read, writers, early) && !mayBeGarbledWrite(read, firstInDoubt, early))
     .map(({ result }) => result);
 }
 
@@ -110,6 +111,11 @@ function mayBeInitialValue({ result, end }: Access, writers: Writers, early: Ear
   const followsFailedWrite = writes.some(({ f, type, start }) => f !== 'cas' && type === 'fail' && start < end);
   if (followsFailedWrite) return false;
   return writes.length === 0 || (writes.length >= COMMON && isReadAgain(result, early)) || isBlank(result);
+}
+
+/** A strange value that is read once, after a write that got no answer, is more likely what that write left behind. */
+function mayBeGarbledWrite({ result, start }: Access, write: Access | undefined, early: EarlyReads): boolean {
+  return write !== undefined && write.end < start && !isBlank(result) && !isReadAgain(result, early);
 }
 
 function isReadAgain(value: unknown, early: EarlyReads): boolean {

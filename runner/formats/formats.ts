@@ -178,12 +178,15 @@ const SESSION_FORMATS = {
   awdit: {
     example: 'w 7 1 for key and value, one per line, with ----- between transactions and ===== between sessions',
     looksLike: ({ start }) => AWDIT_STEP.test(start),
-    ...ofSessions({ read: async (...input) => (await import('./import/sessions.js')).readAwdit(...input) }),
+    ...ofSessions({
+      read: async (...input) => (await import('./import/sessions.js')).readAwdit(...input),
+      initial: null,
+    }),
   },
   dbcop: {
     example: '[[{"events":[{"Write":{"variable":7,"version":1}}],"committed":true}, ...], ...], a list of sessions',
     looksLike: ({ start }) => DBCOP_SESSIONS.test(start.replace(DBCOP_WRAPPER, '')),
-    ...ofSessions({ read: async (...input) => (await import('./import/dbcop.js')).readDbcop(...input) }),
+    ...ofSessions({ read: async (...input) => (await import('./import/dbcop.js')).readDbcop(...input), initial: null }),
   },
 } satisfies Record<string, Format>;
 
