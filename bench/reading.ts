@@ -23,7 +23,12 @@ interface Form {
   readonly isKeyed?: true;
   readonly isPacked?: true;
   readonly isPiped?: true;
+  /** Spreads its records over several files, for `--join`. It is then compared with the last form in one file. */
+  readonly split?: Split;
 }
+
+/** The number of the file for a record, given the part of all records that come before it. */
+type Split = (record: Item, position: number) => number;
 
 /** Forms of one history. Each is compared with the first. */
 interface Part {
@@ -100,6 +105,24 @@ const OF_STEPS: readonly Form[] = [
 ];
 const registers = (operations: number) => generate({ kind: 'uniq', clients: 10, operations, valid: true });
 
+const byClient =
+  (files: number): Split =>
+  ({ process }) =>
+    Number(process) % files;
+const rotated =
+  (files: number): Split =>
+  (_, position) =>
+    Math.floor(position * files);
+/** Ten clients have ten files each. */
+const ROTATED_BY_CLIENT: Split = ({ process }, position) => 10 * (Number(process) % 10) + Math.floor(position * 10);
+
+const joinedForms = (label: string, records: NonNullable<Form['records']>): readonly Form[] => [
+  { label, records },
+  { label: '  --join of 2 files with their own clients', records, split: byClient(2) },
+  { label: '  --join of 100 files of a rotated log', records, split: rotated(100) },
+  { label: '  --join of 10 rotated files for each of 10 clients', records, split: ROTATED_BY_CLIENT },
+];
+
 const PARTS: Readonly<Record<string, Part>> = {
   forms: {
     model: 'register',
@@ -175,6 +198,15 @@ const PARTS: Readonly<Record<string, Part>> = {
       { label: '  the same in EDN', records: each(paired), line: edn, isKeyed: true },
     ],
   },
+  join: {
+    model: 'register',
+    events: registers,
+    share: 1,
+    forms: [
+      ...joinedForms('events with times in one file', timed(microsecondsOf)),
+      ...joinedForms('operations with start and end in one file', spans(microsecondsOf)),
+    ],
+  },
   transactions: {
     model: 'list-append',
     events: (transactions) => storeEvents({ ...STORE, hasLists: true, transactions }),
@@ -192,8 +224,8 @@ export async function benchReading(): Promise<void> {
   const operations = Number(optionOf('operations') ?? 300_000);
   const names = optionOf('only')?.split(',') ?? Object.keys(PARTS);
   process.stdout.write(
-    'reading: `faultline check` as a whole process (medians, the ratio of processor time to plain NDJSON, and the ' +
-      'size of the input)\n',
+    'reading: `faultline check` as a whole process (medians, the ratio of processor time to plain NDJSON or, for ' +
+      '--join, to one file, and the size of the input)\n',
   );
   const dir = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
   try {
@@ -205,22 +237,39 @@ export async function benchReading(): Promise<void> {
 
 async function measure({ model, events, share, forms }: Part, length: number, dir: string): Promise<void> {
   const operations = Math.round(share * length);
-  const fileOf = (n: number): string => join(dir, `history-${n}`);
-  for (const [n, { records = each(plain), line, isPacked }] of forms.entries()) {
-    await writeHistory(records(events(operations)), fileOf(n), line);
-    if (isPacked) writeFileSync(fileOf(n), gzipSync(readFileSync(fileOf(n))));
-  }
-  const runs = forms.map(({ isKeyed, isPiped }, n) => () => {
-    const args = ['check', isPiped ? '-' : fileOf(n), '--model', model];
+  const inputs: (readonly string[])[] = [];
+  for (const [n, form] of forms.entries())
+    inputs.push(await written(form, events(operations), join(dir, `history-${n}`)));
+  const runs = forms.map(({ isKeyed, isPiped, split }, n) => () => {
+    const paths = inputs[n] ?? [];
+    const args = ['check', ...(isPiped ? ['-'] : paths), '--model', model];
     if (isKeyed) args.push('--keyed');
-    return runCommand(args, isPiped && fileOf(n));
+    if (split) args.push('--join');
+    return runCommand(args, isPiped && paths[0]);
   });
   const all = await inTurn(Number(optionOf('rounds') ?? 3), runs);
   process.stdout.write(`${model}, ${showCount(operations)} operations\n`);
   for (const [n, measured] of all.entries()) {
-    const ratio = measured.processorSeconds / (all[0]?.processorSeconds ?? NaN);
-    const megabytes = statSync(fileOf(n)).size / 2 ** 20;
-    const more = ` ${ratio.toFixed(2).padStart(6)} x ${megabytes.toFixed(0).padStart(5)} MB`;
+    const isJoined = forms[n]?.split !== undefined;
+    const base = all[isJoined ? forms.slice(0, n).findLastIndex(({ split }) => split === undefined) : 0];
+    const ratio = measured.processorSeconds / (base?.processorSeconds ?? NaN);
+    const megabytes = (inputs[n] ?? []).reduce((sum, path) => sum + statSync(path).size, 0) / 2 ** 20;
+    const memory = isJoined ? `, ${(measured.megabytes / (base?.megabytes ?? NaN)).toFixed(2)} x the memory` : '';
+    const more = ` ${ratio.toFixed(2).padStart(6)} x ${megabytes.toFixed(0).padStart(5)} MB${memory}`;
     printProcess(forms[n]?.label ?? '', verdictOf(measured, true), measured, more);
   }
+}
+
+/** Writes a history in a form, and returns the paths of its files. */
+async function written(form: Form, events: Iterable<Op>, path: string): Promise<readonly string[]> {
+  const { records = each(plain), line, isPacked, split } = form;
+  if (split === undefined) {
+    await writeHistory(records(events), path, line);
+    if (isPacked) writeFileSync(path, gzipSync(readFileSync(path)));
+    return [path];
+  }
+  const all = [...records(events)];
+  const files = Map.groupBy(all, (record, n) => split(record, n / all.length));
+  for (const [n, ofFile] of files) await writeHistory(ofFile, `${path}-${n}`, line);
+  return [...files.keys()].map((n) => `${path}-${n}`);
 }

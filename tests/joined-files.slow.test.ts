@@ -48,7 +48,7 @@ describe.each([
     const paths = pathsFor('a');
     expect(await check(paths, '--join')).toMatchObject({
       code: 1,
-      out: expect.stringContaining(`${paths[0]} (#`) as string,
+      out: expect.stringContaining(`${paths[0]} line 1 (#`) as string,
     });
     expect(await check(paths.toReversed(), '--join')).toMatchObject({ code: 1 });
     expect(await check(pathsFor('b'), '--join')).toMatchObject({ code: 0, err: '' });
@@ -66,19 +66,21 @@ describe.each([
     expect(await check(paths, '--join', '--promise', 'sequential')).toMatchObject({ code: 0, err });
   });
 
-  it('gets a warning without --join', async () => {
-    const warned = { code: 0, err: expect.stringContaining('add --join') as string };
-    expect(await check(pathsFor('a'))).toMatchObject(warned);
-    expect(await check(pathsFor('a', { process: 'alice' }, { process: 'bob' }))).toMatchObject(warned);
+  it('is refused without --join, unless the files are said to be separate', async () => {
+    const refused = { code: 254, out: '', err: expect.stringContaining('add --join') as string };
+    expect(await check(pathsFor('a'))).toMatchObject(refused);
+    expect(await check(pathsFor('a', { process: 'alice' }, { process: 'bob' }))).toMatchObject(refused);
+    expect(await check(pathsFor('a'), '--separate')).toMatchObject({ code: 0, err: '' });
   });
 
-  it('gets no warning if the files have the same clients, other keys or other times', async () => {
+  it('is refused with the same clients only if its times are dates', async () => {
+    const { code } = await check(pathsFor('a', { process: 1 }, { process: 1 }));
+    expect(code).toBe(clock === asDate ? 254 : 0);
+  });
+
+  it('is checked file by file if they have other keys or other times', async () => {
     const later = saved(ofSecond(SECOND, { process: 2 }, (time) => clock(time + 10_000)));
-    const separate = [
-      pathsFor('a', { process: 1 }, { process: 1 }),
-      pathsFor('a', { process: 1 }, { process: 2, key: 'y' }),
-      [pathsFor('a')[0] as string, later],
-    ];
+    const separate = [pathsFor('a', { process: 1 }, { process: 2, key: 'y' }), [pathsFor('a')[0] as string, later]];
     for (const paths of separate) expect(await check(paths)).toMatchObject({ code: 0, err: '' });
   });
 });

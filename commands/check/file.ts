@@ -52,6 +52,13 @@ interface Judgement {
   readonly skipped?: number;
 }
 
+interface JudgedFile extends CheckedFile {
+  readonly json: unknown;
+  readonly footprint: Footprint | undefined;
+  /** False if only the real time of operations counts, and not which client performed them. */
+  readonly needsSessions: boolean;
+}
+
 /** Reads and checks one history. Its warnings start with `prefix`. */
 export async function judgeFile(
   source: string,
@@ -59,7 +66,7 @@ export async function judgeFile(
   limits: TimedLimits,
   context: CliContext,
   prefix = '',
-): Promise<CheckedFile & { readonly json: unknown; readonly footprint: Footprint | undefined }> {
+): Promise<JudgedFile> {
   const reading = await statedReading(source, options, limits, context);
   const { row } = reading;
   const replacesBuiltIn = MODELS[row.name] !== undefined && MODELS[row.name] !== row && fileModels[row.name] === row;
@@ -96,6 +103,7 @@ export async function judgeFile(
   return {
     name: nameOf(source, options),
     footprint,
+    needsSessions: level !== undefined || (row.sequential === undefined && row.transactions === undefined),
     sentence,
     ...counts,
     ms,

@@ -1,12 +1,22 @@
-/** Opens the files of `--join` as one history. */
+/** Reads the files of `--join` as one history. */
 import type { Op } from '../../src/history/op.js';
-import type { ReadOp } from '../../src/history/table/index.js';
-import type { Stamp } from '../../runner/formats/event-order.js';
-import { sessionsOf } from '../../runner/formats/formats.js';
-import { joined, type Joined, type Part } from '../../runner/formats/join.js';
-import { Period } from '../../runner/formats/period.js';
+import type { TableBuilder } from '../../src/history/table/index.js';
+import { Clock } from '../../runner/formats/clock.js';
+import { SAMPLE_BYTES, sessionsOf } from '../../runner/formats/formats.js';
+import { eventsIn, openText, type OpenOptions } from '../../runner/formats/import/open-history.js';
+import { arranged, type JoinOptions } from '../../runner/formats/join/arrange.js';
+import type { Clients } from '../../runner/formats/join/clients.js';
+import { Columns } from '../../runner/formats/join/columns.js';
+import type { Candidates } from '../../runner/formats/join/logs.js';
+import { Part } from '../../runner/formats/join/part.js';
+import { Replay } from '../../runner/formats/join/replay.js';
+import { Scanning } from '../../runner/formats/join/scanning.js';
+import { sizeOf } from '../../runner/formats/read-history.js';
+import { step } from '../../runner/formats/read-timer.js';
+import { canScan, expectedRows, scanInto } from '../../runner/formats/scan/scan-table.js';
 import type { ModelRow } from '../../runner/registry/models.js';
 import { notice, type CliContext } from '../../runner/shared/context.js';
+import { defined } from '../../runner/shared/defined.js';
 import { printable } from '../../runner/shared/text.js';
 import {
   formatOf,
@@ -23,86 +33,139 @@ import type { Mapping, Places } from './map/outcome.js';
 
 /** At most this many renamed clients are listed. */
 const MAX_LISTED = 3;
+const BATCH_EVENTS = 4096;
+/** It takes a thread to interrupt a step, so the time limit waits for the end of a file of this size. */
+const SHORT_FILE_BYTES = 2 ** 21;
+
+export interface JoinFlags extends FormatFlags, Pick<JoinOptions, 'separate' | 'way'> {
+  /** Learns in which ways the files can be the parts of logs. */
+  readonly onCandidates?: ((candidates: Candidates) => void) | undefined;
+}
 
 export interface JoinedInput extends OpenedInput {
   readonly hasTime: boolean;
   readonly places: Places;
 }
 
-type ReadPart = Part & Pick<OpenedInput, 'format' | 'mapping'>;
+type ReadPart = Omit<OpenedInput, 'batches'> & { readonly part: Part };
 
-/** Reads all files, and prints their warnings. Throws a usage error. */
+/** How many operations to make room for. */
+export function expectedRowsIn(paths: readonly string[]): number {
+  return expectedRows(paths.reduce((bytes, path) => bytes + (sizeOf(path) ?? 0), 0));
+}
+
+/**
+ * Reads all files, and prints their warnings. Throws a usage error. With `newBuilder`, the fast scanner reads what
+ * it can. If that function has been called, all events go into its builder while the batches, now empty, are read.
+ */
 export async function openJoined(
   paths: readonly string[],
-  flags: FormatFlags,
+  flags: JoinFlags,
   row: ModelRow,
   context: CliContext,
+  newBuilder?: () => TableBuilder,
 ): Promise<JoinedInput> {
-  const parts: ReadPart[] = [];
+  const { order, keyed } = formatOf(flags);
+  const { timer, separate, way, ties } = flags;
+  const isOperation = knownOperations(row);
+  const expectedEvents = 2 * expectedRowsIn(paths);
+  const columns = new Columns(expectedEvents);
+  const scanning = newBuilder && new Scanning(newBuilder, expectedEvents);
+  const clock = new Clock();
+  const files: ReadPart[] = [];
   for (const path of paths) {
-    const ofPart = { ...flags, order: undefined, glimpse: new Glimpse(path) };
-    const part = await readPart(path, ofPart, row, context).catch(async (error: unknown) => {
+    const part = new Part(path, columns, order ?? 'time', isOperation);
+    clock.beginFile();
+    const ofPart = {
+      ...flags,
+      order: undefined,
+      clock,
+      ties: ties?.forPart(),
+      period: part.period,
+      glimpse: new Glimpse(path),
+    };
+    const file = await readPart(part, ofPart, row, context, scanning).catch(async (error: unknown) => {
       throw await withMapOffer(error, path, ofPart, Object.keys(row.operations));
     });
-    parts.push(part);
+    warnOfTornLine(file.torn(), context, `${printable(path)}: `);
+    if (part.to === part.from) notice(context, `faultline: ${printable(path)} has no events to join`);
+    files.push(file);
   }
-  const { events, hasTime, renamed } = await joined(parts, formatOf(flags).order, flags.timer);
-  warnOfRenamed(renamed, context);
 
-  const sources = events.map(({ part, indexInPart }) => [part, indexInPart] as const);
-  const places = placesIn(
-    parts.map(({ name, mapping }) => ({ name, mapping })),
-    sources,
+  const filled = files.filter(({ part }) => part.to > part.from);
+  const parts = filled.map(({ part }) => part);
+  const arrangement = step(timer, columns.size, 'events', () =>
+    arranged(parts, columns, { order, separate, way, ties }),
   );
-  const mapping = mappingOf(parts, places);
+  flags.onCandidates?.(arrangement.candidates);
+  warnOfRenamed(arrangement.clients.renamed, context);
+
+  const used = scanning?.isUsed === true ? scanning : undefined;
+  const builder = used?.builder;
+  const replay = new Replay(arrangement, { isOperation, ...defined({ keyed }) }, used);
   async function* batches(): AsyncGenerator<readonly Op[]> {
-    yield events;
+    while (!replay.isDone) {
+      const batch: Op[] = [];
+      timer?.check();
+      replay.next(BATCH_EVENTS, (op) => (builder === undefined ? void batch.push(op) : builder.add(op)));
+      yield batch;
+    }
   }
-  const { format } = parts[0] as ReadPart;
+  const places: Places = { placeOfEvent: (event) => replay.placeOf(event) };
+  const mapping = mappingOf(files, places);
+  const { format } = (filled[0] ?? files[0]) as ReadPart;
+  const { hasTime } = arrangement;
   return { format, batches: batches(), torn: () => undefined, hasTime, places, ...(mapping && { mapping }) };
 }
 
-async function readPart(path: string, flags: FormatFlags, row: ModelRow, context: CliContext): Promise<ReadPart> {
-  const { input, options } = inputOf(path, flags, context, knownOperations(row));
-  const stamps: Stamp[] = [];
-  const period = new Period();
-  const history = await openThrough(flags.map, input, { ...options, period, onStamp: (stamp) => stamps.push(stamp) });
-  const events: ReadOp[] = [];
-  for await (const batch of history.batches) for (const op of batch) events.push(op);
-  warnOfTornLine(history.torn(), context, `${printable(path)}: `);
-  if (events.length === 0) notice(context, `faultline: ${printable(path)} has no events to join`);
-  const { format, mapping } = history;
-  const hasOwnClock = sessionsOf(format) !== undefined || period.operations?.isLogical === true;
-  const hasTime = !hasOwnClock && !events.some(({ isAssumed }) => isAssumed);
-  return { name: path, events, stamps, period, hasTime, format, ...(mapping && { mapping }) };
+async function readPart(
+  part: Part,
+  flags: FormatFlags & { readonly clock: Clock },
+  row: ModelRow,
+  context: CliContext,
+  scanning: Scanning | undefined,
+): Promise<ReadPart> {
+  const isOperation = knownOperations(row);
+  const { input, options } = inputOf(part.name, flags, context, isOperation);
+  // Each file allocates several buffers of a chunk's size.
+  const opening: OpenOptions = {
+    ...options,
+    clock: flags.clock,
+    collector: part,
+    mayBlock: true,
+    chunkBytes: SAMPLE_BYTES,
+  };
+  if (flags.map !== undefined) return drained(await openThrough(flags.map, input, opening), part);
+  const text = await openText(input, opening);
+  const { format } = text;
+  if (scanning === undefined || !canScan(format)) return drained(await eventsIn(text, opening), part);
+  scanning.turnTo(part);
+  const timer = (text.size ?? Infinity) > SHORT_FILE_BYTES ? opening.timer : undefined;
+  const scan = { ...opening, timer, source: part.name, isOperation, deferral: scanning };
+  const torn = await scanInto(scanning.builder, text, format, scan);
+  return { part, format, torn: () => torn };
 }
 
-function warnOfRenamed(renamed: Joined['renamed'], context: CliContext): void {
+/** A format of sessions has no records to collect, so its events are taken. */
+async function drained({ batches, ...history }: OpenedInput, part: Part): Promise<ReadPart> {
+  const hasSessions = sessionsOf(history.format) !== undefined;
+  for await (const batch of batches)
+    if (hasSessions) for (const op of batch) part.add({ ...op, index: undefined, time: undefined, place: { line: 0 } });
+  return { ...history, part };
+}
+
+function warnOfRenamed(renamed: Clients['renamed'], context: CliContext): void {
   if (renamed.length === 0) return;
   const listed = renamed.slice(0, MAX_LISTED).map(({ file, old, process }) => `${old} of ${file} is now ${process}`);
   const examples = [...listed, ...(renamed.length > MAX_LISTED ? ['and so on'] : [])].join(', ');
   notice(context, printable(`faultline: the same process in several files counts as several clients: ${examples}`));
 }
 
-/** `sources` has the number of the file for each event, and the event's index there. */
-function placesIn(
-  parts: readonly { readonly name: string; readonly mapping: Mapping | undefined }[],
-  sources: readonly (readonly [number, number])[],
-): Places {
-  return {
-    placeOfEvent: (event) => {
-      const [number = -1, index = -1] = sources[event] ?? [];
-      const part = parts[number];
-      return part && { ...part.mapping?.mapper.origins.placeOfEvent(index), file: part.name };
-    },
-  };
-}
-
 /** Sums up what a map has done with all files. */
-function mappingOf(parts: readonly ReadPart[], { placeOfEvent }: Places): Mapping | undefined {
-  const module = parts[0]?.mapping?.module;
+function mappingOf(files: readonly ReadPart[], { placeOfEvent }: Places): Mapping | undefined {
+  const module = files[0]?.mapping?.module;
   if (module === undefined) return undefined;
-  const mappers = parts.flatMap(({ mapping }) => mapping?.mapper ?? []);
+  const mappers = files.flatMap(({ mapping }) => mapping?.mapper ?? []);
   const records = mappers.reduce((sum, { origins }) => sum + origins.records, 0);
   const skipped = mappers.reduce((sum, { origins }) => sum + origins.skipped, 0);
   const origins = { records, skipped, isAllSkipped: records > 0 && skipped === records, placeOfEvent };

@@ -9,11 +9,12 @@ import { canScan, expectedRows, scanTable } from '../../runner/formats/scan/scan
 import { builderOf, type Stepped } from '../../runner/formats/scan/stepped.js';
 import type { ModelRow } from '../../runner/registry/models.js';
 import type { CliContext } from '../../runner/shared/context.js';
-import { assertTimed, inputOf, knownOperations, openThrough, type FormatFlags } from './history-input.js';
+import { assertTimed, inputOf, knownOperations, openThrough } from './history-input.js';
+import type { JoinFlags } from './joined-input.js';
 import type { Mapping, Places } from './map/outcome.js';
 
 /** The options of `check` that control how a file is read. */
-export interface ReadOptions extends FormatFlags {
+export interface ReadOptions extends JoinFlags {
   readonly init?: { readonly value: unknown } | undefined;
   readonly timer: ReadTimer;
   /** With `--join`, the paths of all files. */
@@ -51,13 +52,7 @@ export async function readTable(
   context: CliContext,
   events?: Op[],
 ): Promise<ReadTable> {
-  if (options.joined !== undefined) {
-    const { openJoined } = await import('./joined-input.js');
-    const history = await openJoined(options.joined, options, row, context);
-    const { mapping, places, hasTime } = history;
-    const read = await parseTable(history, source, options, row, events);
-    return { ...read, table: Object.assign(read.table, { hasTime }), mapping, places };
-  }
+  if (options.joined !== undefined) return joinedTable(options.joined, options, row, context, events);
   const isKnown = knownOperations(row);
   const { input, options: opening } = inputOf(source, options, context, isKnown);
   if (options.map !== undefined) {
@@ -90,19 +85,43 @@ export function stepsOf({ isLog, hasStatements, transactions }: ModelRow, initia
   return transactions && { ...transactions, initial };
 }
 
+async function joinedTable(
+  paths: readonly string[],
+  options: ReadOptions,
+  row: ModelRow,
+  context: CliContext,
+  events: Op[] | undefined,
+): Promise<ReadTable> {
+  const { expectedRowsIn, openJoined } = await import('./joined-input.js');
+  const rows = expectedRowsIn(paths);
+  const scanned: { builder?: TableBuilder } = {};
+  const newBuilder = (): TableBuilder => (scanned.builder = builderFor(row, options.init?.value, rows));
+  const history = await openJoined(paths, options, row, context, events === undefined ? newBuilder : undefined);
+  const { mapping, places, hasTime } = history;
+  const read = await parseTable(history, paths[0] as string, options, row, events, scanned.builder);
+  const table = Object.assign(read.table, { hasTime: hasTime && read.table.hasTime !== false });
+  return { ...read, table, mapping, places };
+}
+
+function builderFor(row: ModelRow, initial: unknown, rows: number): TableBuilder {
+  const builder = builderOf(stepsOf(row, initial), rows, knownOperations(row));
+  builder.circumstances = row.inFull && new Circumstances();
+  return builder;
+}
+
 async function parseTable(
   history: OpenedHistory,
   source: string,
   { timer, init }: ReadOptions,
   row: ModelRow,
   events: Op[] | undefined,
+  given?: TableBuilder,
 ): Promise<ReadTable> {
   const acceptsSessions = row === ANY_ROW || row.transactions?.hasLists === false;
   if (!acceptsSessions) assertTimed(history.format, source);
   const sessions = sessionsOf(history.format);
   const initial = init === undefined ? sessions?.initial : init.value;
-  const builder = builderOf(stepsOf(row, initial), expectedRows(timer.total ?? 0), knownOperations(row));
-  builder.circumstances = row.inFull && new Circumstances();
+  const builder = given ?? builderFor(row, initial, expectedRows(timer.total ?? 0));
   await addBatches(history.batches, builder, events, timer);
   const table = step(timer, timer.bytes, 'bytes', () => builder.build());
   const hasTime = sessions === undefined && table.hasTime !== false;

@@ -21,10 +21,10 @@ import {
   openThrough,
   orderOption,
   formatOf,
-  type FormatFlags,
 } from '../check/history-input.js';
 import { historiesAt, type HistoryFile } from '../check/history-path.js';
-import { joinWarning } from '../check/kindred-files.js';
+import type { JoinFlags } from '../check/joined-input.js';
+import { assertUnrelated } from '../check/kindred-files.js';
 import { judgeInAnyOrder, silenced } from '../check/orders.js';
 import type { CheckedFile } from '../check/answer.js';
 import { recordRemarks } from '../check/map/outcome.js';
@@ -69,7 +69,16 @@ const OPTIONS = {
   order: orderOption,
   join: option({
     flag: '--join',
-    help: 'check the files as one history, such as one file for each client; their times must come from one clock',
+    help:
+      'check the files as one history, such as one file for each client or a rotated log; their times must come ' +
+      'from one clock',
+    parse: flag,
+  }),
+  separate: option({
+    flag: '--separate',
+    help:
+      'the files record different tests, although they share keys and overlap in time; with --join, each file has ' +
+      'clients of its own',
     parse: flag,
   }),
   timeLimit: option({
@@ -180,7 +189,7 @@ async function judge(history: Source, asked: CheckOptions, limits: TimedLimits, 
   const options = flagsFor(history, asked, context);
   const details = options.json === true || options.explain !== undefined;
   const { path, joined, period } = history;
-  const judgeWith = (orderContext: CliContext, flags: FormatFlags) => {
+  const judgeWith = (orderContext: CliContext, flags: JoinFlags) => {
     const judgeTied = (trialContext: CliContext, ties: Ties, isProbe = false) => {
       const timer = new ReadTimer(limits.deadline, options.timeLimit === undefined);
       const reading = { ...options, ...flags, joined, period, timer, ties };
@@ -195,7 +204,10 @@ async function judge(history: Source, asked: CheckOptions, limits: TimedLimits, 
     return judgeWithTies({ paths: joined ?? [path], stdin: flags.stdin, judge: judgeTied }, orderContext);
   };
   // Joined files have no order of lines that their times could contradict.
-  if (joined !== undefined) return { file: await judgeWith(context, {}), format: formatOf(options) };
+  if (joined !== undefined) {
+    const { judgeInAnyLogs } = await import('../check/joined-logs.js');
+    return { file: await judgeInAnyLogs(joined, context, judgeWith), format: formatOf(options) };
+  }
   const { order = options.order, ...file } = await judgeInAnyOrder(path, context, judgeWith);
   return { file, format: formatOf({ ...options, order }) };
 }
@@ -216,7 +228,8 @@ async function checkFile(
     if (source.joined === undefined)
       return openThrough(options.map, source.path, { name: source.path, ...format, timer, ties });
     const { openJoined } = await import('../check/joined-input.js');
-    return openJoined(source.joined, { ...format, map: options.map, timer, ties }, ANY_ROW, silenced(context));
+    const { map, separate } = options;
+    return openJoined(source.joined, { ...format, map, separate, timer, ties }, ANY_ROW, silenced(context));
   };
   const history = source.path === '-' ? undefined : reopen;
   try {
@@ -260,8 +273,7 @@ async function checkFiles(
       throw error;
     }
   }
-  const warning = joinWarning(files.flatMap(({ footprint }) => footprint ?? []));
-  if (warning !== undefined) notice(context, `faultline: ${warning}`);
+  if (options.separate !== true) assertUnrelated(files.flatMap(({ footprint }) => footprint ?? []));
   const documents = files.map((file) => file.json);
   context.out(json ? `${JSON.stringify(documents, null, 2)}\n` : filesText(files, { ...outLayout(context), verbose }));
   return exitCodeOf(files);

@@ -40,6 +40,13 @@ export class Clock {
   #nameWithUnit: string | undefined;
   readonly #seenNames = new Set<string>();
 
+  /** Forgets the unit of the earlier times. Whole files are compared by their periods. */
+  beginFile(): void {
+    this.#first = undefined;
+    this.#least = Infinity;
+    this.#most = -Infinity;
+  }
+
   /** Whether a number certainly agrees with the earlier times. NaN stands for no time. */
   fits(time: number): boolean {
     return !(time < this.#least || time > this.#most) || time === 0;

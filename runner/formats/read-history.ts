@@ -3,11 +3,12 @@ import { Socket } from 'node:net';
 import type { Discrepancy } from '../../src/history/completions.js';
 import type { Op, ProcessId } from '../../src/history/op.js';
 import { eachLine, readLines, unreadableError, type Line } from './lines.js';
+import type { ImportOptions } from './import/assemble.js';
 import type { SplitKey } from './import/keyed-lines.js';
 import { tornLine } from './json-error.js';
 import { plainText } from './plain-text.js';
 import type { ReadTimer } from './read-timer.js';
-import { EventOrder, type OrderWatch } from './event-order.js';
+import { EventOrder } from './event-order.js';
 import { assertInOrder, compared, opOf, parseOpLine, type LinePlace, type OpLine } from './parse-op.js';
 import { mayBeClient, type ReadOp } from '../../src/history/table/index.js';
 
@@ -53,11 +54,12 @@ export async function* readBatches(
   chunks: AsyncIterable<Uint8Array>,
   name: string,
   onTorn: (torn: ReadResult['torn']) => void,
-  watch?: OrderWatch & { readonly timer?: ReadTimer | undefined },
+  watch?: Omit<ImportOptions, 'source'>,
   splitKey?: SplitKey,
 ): AsyncGenerator<readonly Op[]> {
   const reader = new OpReader(name, new Map(), new EventOrder(watch));
   reader.splitKey = splitKey;
+  reader.collector = watch?.collector;
   yield* reader.batches(chunks, watch?.timer);
   onTorn(reader.torn);
 }
@@ -94,8 +96,12 @@ export async function* chunksOf(
  * Like `chunksOf`, for a regular file. It is faster, but never lets other work run, and each chunk overwrites the one
  * before.
  */
-export async function* blockingChunksOf(path: string, name: string): AsyncGenerator<Uint8Array> {
-  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+export async function* blockingChunksOf(
+  path: string,
+  name: string,
+  chunkBytes = CHUNK_BYTES,
+): AsyncGenerator<Uint8Array> {
+  const buffer = Buffer.allocUnsafe(chunkBytes);
   let file: number | undefined;
   try {
     file = openSync(path, 'r');
@@ -120,6 +126,7 @@ class OpReader {
   renumbered = false;
   /** Set for `--keyed`. */
   splitKey: SplitKey | undefined;
+  collector: ImportOptions['collector'];
   readonly #file: string;
   #count = 0;
   readonly #order: EventOrder;
@@ -142,7 +149,11 @@ class OpReader {
     this.torn = tornLine(line);
     if (this.torn !== undefined) return undefined;
     const place = { file: this.#file, line: line.number };
-    return this.#place(parseOpLine(line.text, place, this.#open === undefined), place, line.text);
+    const parsed = parseOpLine(line.text, place, this.#open === undefined);
+    if (this.collector === undefined) return this.#place(parsed, place, line.text);
+    this.#order.assertSameClock(parsed, this.#file, place);
+    this.collector.add({ ...parsed, place });
+    return undefined;
   }
 
   /** Numbers the event after checking that its own index and time agree with its position. */

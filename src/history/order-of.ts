@@ -13,6 +13,17 @@ export function orderOf(keys: Float64Array, order: Int32Array = indicesOf(keys))
   return order;
 }
 
+/** How many of some increasing numbers are less than a limit. */
+export function countBelow(sorted: ArrayLike<number>, limit: number, length = sorted.length): number {
+  let low = 0;
+  for (let high = length; low < high;) {
+    const middle = (low + high) >>> 1;
+    if ((sorted[middle] as number) < limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
 function indicesOf(keys: Float64Array): Int32Array {
   const indices = new Int32Array(keys.length);
   for (let n = 0; n < indices.length; n++) indices[n] = n;

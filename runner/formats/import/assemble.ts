@@ -11,6 +11,7 @@ import {
 } from '../../../src/history/table/index.js';
 import type { LineCount } from '../plain-text.js';
 import type { ReadTimer } from '../read-timer.js';
+import type { Collector } from './collector.js';
 import { eventOf } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { keyedEvent } from './keyed-event.js';
@@ -42,6 +43,8 @@ export interface ImportOptions extends OrderWatch {
   readonly timer?: ReadTimer | undefined;
   /** A reader that counts its lines anyway can spare the front end that work. */
   readonly lines?: LineCount;
+  /** Gets the records instead. The events that the reader still yields then mean nothing. */
+  readonly collector?: Collector | undefined;
 }
 
 /** How far a history has been read. */
@@ -53,7 +56,7 @@ interface Progress {
 /** A table that also gets events from a scanner. The caller must add each event to it before it assembles the next. */
 interface SharedTable {
   readonly progress: Progress;
-  readonly builder: TableBuilder;
+  readonly builder: TableBuilder | undefined;
 }
 
 /**
@@ -92,6 +95,10 @@ export class Assembler {
     return this.#unpaired !== undefined;
   }
 
+  get hasEvents(): boolean {
+    return this.#progress.events > 0;
+  }
+
   /** Reads the fields of a map. Whole operations may come in any order, so their events follow at the `end`. */
   read(fields: Fields, place: Place): Op | undefined {
     const isFirst = this.#progress.events === 0 && this.operations === undefined;
@@ -114,10 +121,14 @@ export class Assembler {
   }
 
   *end(): Generator<Op> {
-    for (const event of this.operations?.events() ?? []) yield this.add(event);
+    const { collector } = this.#options;
+    if (this.operations === undefined) return;
+    if (collector !== undefined) collector.addOperations(this.operations);
+    else for (const event of this.operations.events()) yield this.add(event);
   }
 
   add(event: ForeignEvent): Op {
+    if (this.#options.collector !== undefined) return this.#collect(event, this.#options.collector);
     const process = this.#processOf(event);
     const { source, keyed, isOperation = isNoOperation } = this.#options;
     const disorder = this.#progress.order.add(process, event.type, event.index, event.time);
@@ -130,6 +141,14 @@ export class Assembler {
     const split = keyed ? keyedEvent(event, source, invoked, this.#hasInvoked) : event;
     if (event.type === 'invoke') return this.#invoke(split, process, invoked);
     return invoked === undefined ? this.#alone(split, process) : this.#complete(split, process, invoked);
+  }
+
+  #collect(event: ForeignEvent, collector: Collector): Op {
+    const { process = 0, type, key, value } = event;
+    collector.add(event);
+    if (type === 'invoke') this.#open.set(process, event);
+    else this.#open.delete(process);
+    return this.#op(event, process, key, value);
   }
 
   #isOfClient(process: ProcessId, event: ForeignEvent, isOpen: boolean): boolean {

@@ -13,6 +13,8 @@ export interface Moment {
   readonly content: number;
   readonly isInvoke: boolean;
   readonly process: ProcessId;
+  /** On a start, the client as the record names it. */
+  readonly client: ProcessId | undefined;
   /** Set on a start if the process is made up, because the client is unknown or has another call open. */
   readonly isStray: boolean;
   /** Since the first start. */
@@ -77,10 +79,12 @@ export class Calls {
     for (let n = 0; n < events.length; n++) {
       const row = (events[n] as number) >> 1;
       const isInvoke = ((events[n] as number) & 1) === 0;
+      const id = isInvoke ? (this.#client[row] as number) : NONE;
+      const client = id === NONE ? undefined : this.#clients[id];
       const isStray = isInvoke && processes.assign(row);
       if (!isInvoke) processes.hasEnded[row] = 1;
       const time = ((isInvoke ? start : end)[row] as number) - firstStart;
-      yield { content: this.#content[row] as number, isInvoke, process: processes.of(row), isStray, time };
+      yield { content: this.#content[row] as number, isInvoke, process: processes.of(row), client, isStray, time };
     }
   }
 

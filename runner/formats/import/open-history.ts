@@ -5,6 +5,7 @@ import { blockingChunksOf, chunksOf, sizeOf, type ReadResult } from '../read-his
 import type { ReadTimer } from '../read-timer.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
 import { detectFormat, formatIn, FORMATS, SAMPLE_BYTES, type HistoryFormat, type RecordFormat } from '../formats.js';
+import type { Collector } from './collector.js';
 import { hasOnlyCompletions, Invocations } from './invocations.js';
 
 /** Options for `openHistory`. */
@@ -17,10 +18,14 @@ export interface OpenOptions extends OrderWatch {
   readonly keyed?: boolean;
   /** Identifies clients among named processes. */
   readonly isOperation?: IsOperation;
+  /** See `ImportOptions`. */
+  readonly collector?: Collector | undefined;
   /** Makes reading throw OutOfTime at its deadline. */
   readonly timer?: ReadTimer | undefined;
   /** Whether nothing else has to run while a file is read. */
   readonly mayBlock?: boolean;
+  /** How much is then read at once. */
+  readonly chunkBytes?: number;
   /** Receives the bytes as they are read, before they are unpacked. */
   readonly onChunk?: (chunk: Uint8Array) => void;
   /** Called after each chunk with the number of bytes read and the total, if known. */
@@ -77,7 +82,9 @@ export function plainChunks(source: string | AsyncIterable<Uint8Array | string>,
   const { name, timer } = options;
   const total = sizeOf(source);
   const blocks = options.mayBlock === true && typeof source === 'string' && total !== undefined;
-  const raw = blocks ? blockingChunksOf(source, name) : chunksOf(source, name, timer?.excusesWaiting === false);
+  const raw = blocks
+    ? blockingChunksOf(source, name, options.chunkBytes)
+    : chunksOf(source, name, timer?.excusesWaiting === false);
   const lines = new LineCount();
   const chunks = plainText(counted(timer?.timed(raw, total) ?? raw, options, total), name, timer, lines);
   return { chunks, total, lines };

@@ -76,6 +76,7 @@ export class Mapper {
       yield this.#takeBatch();
     }
     if (this.#whole === undefined) return;
+    if (this.#options.collector !== undefined) return this.#options.collector.addOperations(this.#whole.operations);
     const moments = this.#whole.operations.moments();
     while (this.#fillBatch(moments, this.#whole)) yield this.#takeBatch();
   }

@@ -10,6 +10,7 @@ import { Errors } from './errors.js';
 import { ABSENT, Layout, TYPE, type SampleEvent } from './layouts.js';
 import { NOT_A_PAIR, RecordScanner } from './record-scanner.js';
 import { FIELD, SECOND_PART, type Sample } from './sample.js';
+import { Times } from './times.js';
 import { Tokens, type ParseValue, type Syntax } from './tokens.js';
 
 const NONE = -1;
@@ -55,7 +56,8 @@ export class EventScanner extends RecordScanner<Layout> {
     const tokens = new Tokens(syntax, codes, scan.parseValue);
     const errors = new Errors(tokens, builder.values);
     const fields = new Float64Array(2 * SECOND_PART);
-    const reader = { syntax, tokens, codes, errors, fields, clock: scan.order.clock };
+    const { clock } = scan.order;
+    const reader = { syntax, tokens, codes, errors, fields, clock, times: new Times(tokens, clock) };
     super(reader, { namesOfF: NAMES.f, isKeyed, hasSteps, isNested: false });
     this.order = scan.order;
     this.#builder = builder;
@@ -118,7 +120,7 @@ export class EventScanner extends RecordScanner<Layout> {
     return Object.entries(fields).some(([name, marker]) => isResultName(name) && Array.isArray(marker));
   }
 
-  protected interpret(fields: Fields, sample: Sample, error: OpError | undefined): Layout | undefined {
+  interpret(fields: Fields, sample: Sample, error: OpError | undefined): Layout | undefined {
     const event = this.#eventOf(fields);
     const layout = event?.process === undefined ? undefined : Layout.of(event, sample, error);
     if (layout === undefined || this.mayHavePartialResult(layout, sample)) return undefined;

@@ -1,21 +1,18 @@
-import type { Key, OpError, ProcessId } from '../../../src/history/op.js';
+import type { OpError, ProcessId } from '../../../src/history/op.js';
 import type { TableBuilder } from '../../../src/history/table/index.js';
-import { doubled } from '../../../src/history/transactions/pairs.js';
-import { COMMA, isDigit } from '../ascii.js';
-import { errorIn, errorOf, READS } from '../broker-fields.js';
+import { isDigit } from '../ascii.js';
+import { READS } from '../broker-fields.js';
 import type { Fields } from '../fields.js';
 import type { Moment } from '../import/calls.js';
 import type { ForeignEvent } from '../import/foreign-event.js';
 import { eventAt, NAMES_OF_F, NEVER, type Operations } from '../import/operations.js';
 import { isProcess } from '../parse-op.js';
+import type { Deferral } from './deferral.js';
 import type { EventScanner } from './event-scanner.js';
 import { ABSENT, isTime, Layout } from './layouts.js';
-import { NOT_A_PAIR, RecordScanner } from './record-scanner.js';
+import { RecordScanner } from './record-scanner.js';
 import { FIELD, SECOND_PART, type Sample } from './sample.js';
-import { PADDING } from './tokens.js';
-
-/** Further steps are left to the full parser. */
-const MAX_STEP_BYTES = 2 ** 30;
+import { fieldsOf, Tape } from './tape.js';
 
 /** What all operations have in common that differ only in their variable values. */
 interface CallLayout {
@@ -38,12 +35,10 @@ export class OperationScanner extends RecordScanner<CallLayout> {
   readonly #events: EventScanner;
   readonly #builder: TableBuilder;
   readonly #layouts: CallLayout[] = [];
-  /** For each operation, the ID of its layout and the codes of its `kept` fields. It widens if a code needs that. */
-  #tape: Int32Array | Float64Array;
-  #used = 0;
-  /** The text of the values that the model takes apart. Their code is their offset in it. */
-  #steps = Buffer.alloc(PADDING);
-  #stepsUsed = 0;
+  /** For each operation, the ID of its layout and the codes of its `kept` fields. */
+  readonly #tape: Tape;
+  /** Set if the file is one of several. */
+  deferral: Deferral | undefined;
 
   /** `expected` is an estimate of the number of operations. Memory that is never touched costs nothing. */
   constructor(operations: Operations, events: EventScanner, builder: TableBuilder, expected: number) {
@@ -57,7 +52,7 @@ export class OperationScanner extends RecordScanner<CallLayout> {
     this.#operations = operations;
     this.#events = events;
     this.#builder = builder;
-    this.#tape = new Int32Array(4 * expected);
+    this.#tape = new Tape(events, builder, 4 * expected);
     operations.calls.expect(expected);
     operations.scanned = (moment) => {
       const event = this.#replay(moment);
@@ -95,23 +90,11 @@ export class OperationScanner extends RecordScanner<CallLayout> {
     return layout;
   }
 
-  /** Steps can be added only in the order of their events, so they are read again then. */
   protected readSteps(): number {
-    const { tokens } = this;
-    const { bytes, at: from } = tokens;
-    const offset = this.#stepsUsed;
-    if (Number.isNaN(this.#events.readSteps()) || offset > MAX_STEP_BYTES) return NaN;
-    const end = offset + tokens.at - from;
-    if (end + PADDING >= this.#steps.length) this.#steps = widened(this.#steps, offset, 4 * end + PADDING);
-    const steps = this.#steps;
-    for (let at = offset; at < end; at++) steps[at] = bytes[from + at - offset] as number;
-    steps[end] = COMMA;
-    this.#stepsUsed = end + 1;
-    return offset;
+    return this.#tape.readSteps();
   }
 
-  protected add(written: CallLayout): boolean {
-    const { fields } = this;
+  protected add(written: CallLayout, from: number): boolean {
     const layout = this.#layoutByEnd(written);
     if (layout === undefined) return false;
     const { id, invoke, completion, kept } = layout;
@@ -122,9 +105,11 @@ export class OperationScanner extends RecordScanner<CallLayout> {
     const process = invoke.event.process === undefined ? undefined : this.#decoded(FIELD.process);
     if (typeof process === 'string' && (!isProcess(process) || process.startsWith(':'))) return false;
 
-    this.#operations.calls.add(start, end, process as ProcessId | undefined, this.#used);
-    this.#keep(id);
-    for (let n = 0; n < kept.length; n++) this.#keep(fields[kept[n] as number] as number);
+    const tape = this.#tape;
+    this.#operations.calls.add(start, end, process as ProcessId | undefined, tape.used);
+    this.deferral?.noteCall(tape.used, from);
+    tape.keep(id);
+    tape.keepFields(kept);
     return true;
   }
 
@@ -141,80 +126,18 @@ export class OperationScanner extends RecordScanner<CallLayout> {
     return this.#operations.origin?.since(fields[field] as number, fields[field + SECOND_PART] as number) ?? NaN;
   }
 
-  #keep(code: number): void {
-    if (this.#used === this.#tape.length) this.#tape = doubled(this.#tape);
-    if ((code | 0) !== code && this.#tape instanceof Int32Array) {
-      const wide = new Float64Array(this.#tape.length);
-      wide.set(this.#tape.subarray(0, this.#used));
-      this.#tape = wide;
-    }
-    this.#tape[this.#used++] = code;
-  }
-
   /** Adds an event of a scanned operation to the table. Returns it instead if it needs the full reader. */
   #replay({ content, isInvoke, process, isStray, time }: Moment): ForeignEvent | undefined {
-    const { fields, tokens } = this;
     const tape = this.#tape;
-    const { invoke, completion, kept } = this.#layouts[tape[content] as number] as CallLayout;
+    const { invoke, completion, kept } = this.#layouts[tape.at(content)] as CallLayout;
     const layout = isInvoke ? invoke : (completion as Layout<ForeignEvent>);
-    for (let n = 0; n < kept.length; n++) fields[kept[n] as number] = tape[content + 1 + n] as number;
-
-    const offset = layout.hasSteps ? (fields[layout.value] as number) : ABSENT;
-    if (layout.hasSteps) {
-      if (tokens.bytes !== this.#steps) tokens.look(this.#steps);
-      tokens.at = offset;
-      fields[layout.value] = this.#events.readSteps();
-      if (Number.isNaN(fields[layout.value])) return this.#eventOf(layout, offset);
-    }
-    if (!this.#events.addToTable(layout, process)) return this.#eventOf(layout, offset);
-
-    const builder = this.#builder;
-    if (isStray) builder.strays = (builder.strays ?? 0) + 1;
-    if (builder.circumstances !== undefined) this.#events.addCircumstances(builder.circumstances, layout, time);
+    tape.load(content + 1, kept, layout);
+    if (!tape.replay(layout, process, time)) return tape.eventOf(layout);
+    if (isStray) this.#builder.strays = (this.#builder.strays ?? 0) + 1;
     return undefined;
-  }
-
-  #eventOf(layout: Layout<ForeignEvent>, stepsOffset: number): ForeignEvent {
-    const { error: _ofSample, ...event } = layout.event;
-    const value = this.#valueOf(layout, stepsOffset);
-    const error = layout.hasError
-      ? this.reader.errors.decode(this.fields[FIELD.error] as number)
-      : errorOf(errorIn({ ...event, value }));
-    return {
-      ...event,
-      value,
-      ...(layout.hasKey && { key: this.#decoded(FIELD.key) as Key }),
-      ...(layout.hasNode && { node: this.#decoded(FIELD.node) as string }),
-      ...(error && { error }),
-    };
-  }
-
-  #valueOf({ event, value, second, hasSteps }: Layout, stepsOffset: number): unknown {
-    if (value === ABSENT) return event.value;
-    if (hasSteps) {
-      this.tokens.at = stepsOffset;
-      return this.tokens.data();
-    }
-    const isPair = second !== ABSENT && this.fields[second] !== NOT_A_PAIR;
-    return isPair ? [this.#decoded(value), this.#decoded(second)] : this.#decoded(value);
   }
 
   #decoded(field: number): unknown {
     return this.reader.codes.decode(this.fields[field] as number);
   }
-}
-
-function fieldsOf({ value, second, hasKey, hasNode, hasError }: Layout): readonly number[] {
-  const fields = [value, second];
-  if (hasKey) fields.push(FIELD.key);
-  if (hasNode) fields.push(FIELD.node);
-  if (hasError) fields.push(FIELD.error);
-  return fields.filter((field) => field !== ABSENT);
-}
-
-/** Unlike `Buffer.concat`, it leaves the new memory untouched. */
-function widened(bytes: Buffer, used: number, length: number): Buffer<ArrayBuffer> {
-  const wider = Buffer.alloc(Math.min(length, used + MAX_STEP_BYTES));
-  bytes.copy(wider, 0, 0, used);
-  return wider;
 }

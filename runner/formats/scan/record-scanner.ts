@@ -5,7 +5,7 @@ import type { Reader } from './reader.js';
 import { FIELD, SECOND_PART, type Sample, type Sampling } from './sample.js';
 import { HEAD_OF_NUMBER } from './segments.js';
 import { Shapes } from './shapes.js';
-import { Times } from './times.js';
+import type { Times } from './times.js';
 import { EXACT_DIGITS, fourDigits, type Tokens } from './tokens.js';
 
 const NONE = -1;
@@ -27,6 +27,7 @@ const RECORDS_PER_FAILURE = 50;
  */
 export abstract class RecordScanner<Meaning> {
   readonly reader: Reader;
+  readonly sampling: Sampling;
   protected readonly tokens: Tokens;
   protected readonly fields: Float64Array;
   /** The offset of the record's time if that may have been rounded, so that a message can quote it exactly. */
@@ -40,16 +41,17 @@ export abstract class RecordScanner<Meaning> {
 
   constructor(reader: Reader, sampling: Sampling) {
     this.reader = reader;
+    this.sampling = sampling;
     this.tokens = reader.tokens;
     this.fields = reader.fields;
-    this.#times = new Times(reader.tokens, reader.clock);
+    this.#times = reader.times;
     this.#shapes = new Shapes(reader.tokens, reader.syntax, sampling, this.interpret.bind(this));
   }
 
   /** See `Interpret`. */
   protected abstract interpret(fields: Fields, sample: Sample, error: OpError | undefined): Meaning | undefined;
-  /** Takes the record that was just read. Returns false if it needs the full parser. */
-  protected abstract add(meaning: Meaning): boolean;
+  /** Takes the record that was just read from an offset. Returns false if it needs the full parser. */
+  protected abstract add(meaning: Meaning, from: number): boolean;
   /** Reads a value that the model takes apart. Returns a number that stands for it, or NaN. */
   protected abstract readSteps(): number;
 
@@ -100,7 +102,7 @@ export abstract class RecordScanner<Meaning> {
       const { field, head, end: shape } = segment;
       if (shape !== undefined) {
         const meaning = shape.meaning ?? shape.variantIn(this.reader);
-        this.#isUnusual = meaning === undefined || !this.add(meaning);
+        this.#isUnusual = meaning === undefined || !this.add(meaning, done);
         if (this.#isUnusual) break;
         done = at;
         segment = first;
@@ -155,6 +157,7 @@ export abstract class RecordScanner<Meaning> {
       case FIELD.time: {
         this.timeOffset = tokens.at;
         const time = this.#times.read(false);
+        fields[field + SECOND_PART] = this.#times.roundingError;
         return time < Infinity ? time : NaN;
       }
       case FIELD.start:

@@ -9,12 +9,13 @@ import { bareLine, longLineError, MAX_EVENT_BYTES } from '../lines.js';
 import { assertInOrder, compared, opLineOf, opOf, parseOpLine } from '../parse-op.js';
 import type { ReadResult } from '../read-history.js';
 import { step, type ReadTimer } from '../read-timer.js';
-import type { EventScanner } from './event-scanner.js';
+import type { Deferral, Scanners } from './deferral.js';
+import type { EventScanner, Scan } from './event-scanner.js';
 import type { SampleEvent } from './layouts.js';
 import type { Remainders } from './remainders.js';
 import type { KeyedLines } from './scan-keys.js';
 import type { ScanOptions, TableReader } from './table-reader.js';
-import { scannerOf } from './stepped.js';
+import { scannersOf } from './stepped.js';
 
 /** Reads the lines of NDJSON. */
 export class LineReader implements TableReader {
@@ -25,6 +26,9 @@ export class LineReader implements TableReader {
   readonly #builder: TableBuilder;
   readonly #remainders: Remainders | undefined;
   readonly #scanner: EventScanner;
+  readonly #reading: Scanners['reading'];
+  readonly #collector: ScanOptions['collector'];
+  readonly #deferral: Deferral | undefined;
   readonly #keyed: KeyedLines | undefined;
   /** How many of the bytes that have not been used are known to have no newline. */
   #searched = 0;
@@ -35,13 +39,18 @@ export class LineReader implements TableReader {
     this.#builder = builder;
     this.#keyed = keyed;
     this.#remainders = options.remainders;
-    this.#scanner = scannerOf(builder, {
+    this.#collector = options.collector;
+    this.#deferral = options.deferral;
+    const scan: Scan = {
       order: new EventOrder(options),
       syntax: 'ndjson',
       isKeyed: keyed !== undefined,
       parseValue: jsonValue,
       eventOf: (fields) => this.#sampleLine(fields),
-    });
+    };
+    const { adding, reading } = scannersOf(builder, scan, options.deferral);
+    this.#scanner = adding;
+    this.#reading = reading;
   }
 
   read(bytes: Buffer, end: number): number {
@@ -62,9 +71,10 @@ export class LineReader implements TableReader {
 
   /** Reads the lines in bytes[0, end), which must end with a newline. */
   #readLines(bytes: Buffer, end: number): void {
-    const scanner = this.#scanner;
+    const scanner = this.#reading;
     for (let from = 0; from < end; this.line++) {
       const before = scanner.events;
+      this.#deferral?.begin(bytes, from, this.line);
       from = scanner.scan(bytes, from, end);
       this.line += scanner.events - before;
       if (from === end) return;
@@ -93,6 +103,11 @@ export class LineReader implements TableReader {
     const remainders = this.#remainders;
     const line = parseOpLine(text, place, remainders !== undefined);
     const { order } = this.#scanner;
+    if (this.#collector !== undefined) {
+      order.assertSameClock(line, this.#file, place);
+      this.#collector.add({ ...line, place });
+      return;
+    }
     assertInOrder(line, order, place, text);
     const { process, type, ignored } = line;
     const mayContradict = remainders === undefined && type !== 'invoke';

@@ -14,11 +14,12 @@ import { keyedEvent } from '../import/keyed-event.js';
 import { Pieces, type PieceEvents } from '../import/pieces.js';
 import type { Place } from '../import/text-error.js';
 import { newlinesIn } from '../lines.js';
-import type { EventScanner } from './event-scanner.js';
+import type { Deferral, Scanners } from './deferral.js';
+import type { EventScanner, Scan } from './event-scanner.js';
 import { OperationScanner } from './operation-scanner.js';
 import { jsonValue } from './scan-lines.js';
 import type { ScanOptions, TableReader } from './table-reader.js';
-import { scannerOf } from './stepped.js';
+import { scannersOf } from './stepped.js';
 
 /** A longer map is parsed in pieces, instead of waiting for its end. */
 const LONG_BYTES = 2 ** 17;
@@ -35,6 +36,8 @@ export class MapReader implements TableReader {
   readonly #parser: PieceEvents;
   readonly #pieces: Pieces;
   readonly #eventScanner: EventScanner;
+  readonly #reading: Scanners['reading'];
+  readonly #deferral: Deferral | undefined;
   #operationScanner: OperationScanner | undefined;
   /** How many bytes the last `read` left. They are tried again only when they have doubled. */
   #left = 0;
@@ -43,19 +46,25 @@ export class MapReader implements TableReader {
     this.#builder = builder;
     this.#expectedRows = expectedRows;
     this.#isKeyed = options.keyed === true;
-    this.#eventScanner = scannerOf(builder, {
+    this.#deferral = options.deferral;
+    const scan: Scan = {
       order: new EventOrder(options),
       syntax,
       isKeyed: this.#isKeyed,
       parseValue: syntax === 'json' ? jsonValue : ednValue,
       eventOf: (fields) => this.#sampleEvent(fields),
-    });
-    this.#assembler = new Assembler(options, { progress: this.#eventScanner, builder });
+    };
+    const { adding, reading } = scannersOf(builder, scan, options.deferral);
+    this.#eventScanner = adding;
+    this.#reading = reading;
+    // The events of a joined file reach the table only after those of all files have been read.
+    const isDeferred = options.deferral !== undefined;
+    this.#assembler = new Assembler(options, isDeferred ? undefined : { progress: adding, builder });
     const Parser = syntax === 'json' ? JsonEvents : EdnEvents;
     this.#parser = new Parser(options, this.#assembler);
     const invocations = new Invocations();
     this.#pieces = new Pieces(this.#parser, options.source, options.timer, (op) => {
-      for (const event of invocations.of(op)) builder.add(event);
+      if (!isDeferred) for (const event of invocations.of(op)) builder.add(event);
     });
   }
 
@@ -93,19 +102,22 @@ export class MapReader implements TableReader {
   /** Scans as far as possible, and tells the parser the place at which it goes on. */
   #scan(bytes: Buffer, from: number, end: number): number {
     const parser = this.#parser;
+    this.#deferral?.begin(bytes, from, parser.begins.line);
     const to = this.#scanner()?.scan(bytes, from, end) ?? from;
     if (to > from) parser.begins = placeAfter(parser.begins, bytes.subarray(from, to));
     return to;
   }
 
   /** The first record tells whether the file has events or whole operations. */
-  #scanner(): EventScanner | OperationScanner | undefined {
+  #scanner(): Pick<EventScanner, 'scan'> | undefined {
     const { operations } = this.#assembler;
     const events = this.#eventScanner;
     if (this.#parser.isClosed || this.#assembler.lacksInvocations) return undefined;
-    if (operations === undefined) return events.events > 0 ? events : undefined;
+    if (operations === undefined) return this.#assembler.hasEvents ? this.#reading : undefined;
     if (this.#isKeyed) return undefined;
-    return (this.#operationScanner ??= new OperationScanner(operations, events, this.#builder, this.#expectedRows));
+    this.#operationScanner ??= new OperationScanner(operations, events, this.#builder, this.#expectedRows);
+    this.#operationScanner.deferral = this.#deferral;
+    return this.#operationScanner;
   }
 
   #sampleEvent(fields: Fields): ForeignEvent | undefined {

@@ -41,8 +41,18 @@ export async function scanTable(text: OpenedText, syntax: Syntax, options: ScanO
   builder.circumstances = circumstances;
   builder.isExact = options.remainders !== undefined;
   circumstances?.expect(2 * rows);
-  const reader = await readerOf(syntax, builder, rows, options);
+  const torn = await scanInto(builder, text, syntax, options);
+  return { table: step(timer, timer?.bytes ?? 0, 'bytes', () => builder.build()), torn };
+}
 
+/** Scans a text for a builder. Returns its last line if that was cut off. */
+export async function scanInto(
+  builder: TableBuilder,
+  text: OpenedText,
+  syntax: Syntax,
+  options: ScanOptions,
+): Promise<ReadResult['torn']> {
+  const reader = await readerOf(syntax, builder, expectedRows(text.size), options);
   // What a chunk cuts off is held at the start of the buffer.
   let buffer = Buffer.alloc(PADDING);
   let held = 0;
@@ -57,7 +67,7 @@ export async function scanTable(text: OpenedText, syntax: Syntax, options: ScanO
     held = end - used;
   }
   reader.finish(buffer.subarray(0, held));
-  return { table: step(timer, timer?.bytes ?? 0, 'bytes', () => builder.build()), torn: reader.torn };
+  return reader.torn;
 }
 
 async function readerOf(

@@ -4,6 +4,7 @@ import { ListBuilder } from '../../../src/history/table/list-builder.js';
 import { builderFor, TransactionBuilder } from '../../../src/history/transactions/builder.js';
 import { Codes } from '../../../src/history/transactions/codes.js';
 import type { TransactionOptions } from '../../../src/history/transactions/steps.js';
+import type { Deferral, Scanners } from './deferral.js';
 import { EventScanner, type Scan } from './event-scanner.js';
 import { ListScanner } from './list-scanner.js';
 import { LogScanner } from './log-scanner.js';
@@ -16,6 +17,13 @@ export type Stepped = TransactionOptions | 'log' | 'lists';
 export function builderOf(steps: Stepped | undefined, expected?: number, isOperation?: IsOperation): TableBuilder {
   if (steps === 'lists') return new ListBuilder(expected, isOperation);
   return steps === 'log' ? new LogBuilder(expected, isOperation) : builderFor(steps, expected, isOperation);
+}
+
+/** The scanner that adds events to a table, and the one that reads them, which is another only for a joined file. */
+export function scannersOf(builder: TableBuilder, scan: Scan, deferral: Deferral | undefined): Scanners {
+  if (deferral !== undefined) return deferral.scannersOf(builder, scan);
+  const scanner = scannerOf(builder, scan);
+  return { adding: scanner, reading: scanner };
 }
 
 /** The fast path for a builder. */

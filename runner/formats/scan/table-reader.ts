@@ -2,6 +2,7 @@ import type { Circumstances } from '../../../src/history/table/circumstances.js'
 import type { IsOperation } from '../../../src/history/table/index.js';
 import type { ImportOptions } from '../import/assemble.js';
 import type { ReadResult } from '../read-history.js';
+import type { Deferral } from './deferral.js';
 import type { Remainders } from './remainders.js';
 import type { Stepped } from './stepped.js';
 
@@ -13,6 +14,8 @@ export interface ScanOptions extends ImportOptions {
   readonly circumstances?: Circumstances | undefined;
   /** Set for the NDJSON of a run. Nothing in it is interpreted, and the table gives back each event exactly. */
   readonly remainders?: Remainders | undefined;
+  /** Set together with `collector`. */
+  readonly deferral?: Deferral | undefined;
 }
 
 /** Reads a format into a table with the scanner, and gives the full parser what the scanner leaves. */
