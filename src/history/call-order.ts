@@ -13,6 +13,8 @@ export interface CallColumns {
 
 type TiedEvent = Tied & { readonly event: number };
 
+const ROUNDS = [true, false] as const;
+
 /** Puts the starts and ends of calls in order, as 2 * row and 2 * row + 1. A call that never returned has no end. */
 export function callOrder(calls: CallColumns, ties: Ties): Int32Array {
   const { start, end } = calls;
@@ -80,17 +82,24 @@ class Instants {
     if (!hasHandover) return undefined;
 
     const events: TiedEvent[] = [];
-    const add = (row: number, isInvoke: boolean): void => {
-      const stage = start[row] === time ? this.#stageOf(row, time) : 0;
-      events.push({ client: this.#calls.client[row] as number, isInvoke, stage, event: 2 * row + Number(!isInvoke) });
-    };
-    const starts = this.#byStart.subarray(firstStart, begun);
-    const ends = this.#byEnd.subarray(firstEnd, ended);
-    for (const row of ends) if (start[row] !== time) add(row, false);
-    for (const row of starts) if (!this.#isLonger(row, time)) add(row, true);
-    for (const row of ends) if (start[row] === time) add(row, false);
-    for (const row of starts) if (this.#isLonger(row, time)) add(row, true);
+    // Each client's events come in their order if the calls that take no time stand between the others.
+    for (const isFirstRound of ROUNDS) {
+      for (let n = firstEnd; n < ended; n++) {
+        const row = this.#byEnd[n] as number;
+        if ((start[row] !== time) === isFirstRound) events.push(this.#tied(row, false, time));
+      }
+      for (let n = firstStart; n < begun; n++) {
+        const row = this.#byStart[n] as number;
+        if (this.#isLonger(row, time) !== isFirstRound) events.push(this.#tied(row, true, time));
+      }
+    }
     return this.#ties.ordered(events);
+  }
+
+  #tied(row: number, isInvoke: boolean, time: number): TiedEvent {
+    const { start, client } = this.#calls;
+    const stage = start[row] === time ? this.#stageOf(row, time) : 0;
+    return { client: client[row] as number, isInvoke, stage, event: isInvoke ? 2 * row : 2 * row + 1 };
   }
 
   #noteEnd(row: number, time: number): void {

@@ -26,13 +26,6 @@ export interface TiePlan {
   readonly favored?: number;
 }
 
-/** The events of a client's handovers, and how many of them have their place. */
-interface Chain<T> {
-  handovers: number;
-  readonly events: T[];
-  taken: number;
-}
-
 /** Orders the ties of one history, from its first to its last, and counts what stays open. */
 export class Ties {
   readonly plan: TiePlan;
@@ -69,26 +62,23 @@ export class Ties {
   /** Sorts the events of one time. Each client's events must be in their own order. */
   ordered<T extends Tied>(events: readonly T[]): T[] {
     const order: T[] = [];
-    const lastEnds: T[] = [];
-    const chains = chainsOf(events);
-    for (const event of events) {
-      const chain = chains.get(event.client);
-      if (event.isInvoke && event.stage === 0) order.push(event);
-      else if (chain === undefined || (!event.isInvoke && event.stage === chain.handovers)) lastEnds.push(event);
-      else chain.events.push(event);
-    }
-    for (let client = this.#pick(chains); client !== undefined; client = this.#pick(chains)) {
-      const chain = chains.get(client) as Chain<T>;
-      handOver(chain, order);
-      if (chain.taken === chain.events.length) chains.delete(client);
-    }
-    const favored = this.#favoredAmong(chains);
-    if (chains.size > 1) this.alternatives ||= chains.size;
-    for (const [client, chain] of chains) if (client !== favored) this.#loosen(chain, order, lastEnds);
-    const chain = chains.get(favored);
-    if (chain !== undefined) while (chain.taken < chain.events.length) handOver(chain, order);
-    for (const event of lastEnds) order.push(event);
+    for (const event of events) if (event.isInvoke && event.stage === 0) order.push(event);
+    const hasPicks = this.plan.isStrict === true || this.#picked < (this.plan.picks?.length ?? 0);
+    this.#addFavoring(hasPicks ? this.#addPicked(events, order) : events, order);
     return order;
+  }
+
+  /** Adds the handovers that the plan picks, and returns the other events. */
+  #addPicked<T extends Tied>(events: readonly T[], order: T[]): readonly T[] {
+    const chains = chainsOf(events);
+    for (let client = this.#pick(chains); client !== undefined; client = this.#pick(chains)) {
+      const chain = chains.get(client) as T[];
+      while (chain.at(-1)?.isInvoke === false) order.push(chain.pop() as T);
+      while (chain.at(-1)?.isInvoke === true) order.push(chain.pop() as T);
+      if (!chain.some(({ isInvoke }) => isInvoke)) chains.delete(client);
+    }
+    const added = new Set(order);
+    return events.filter((event) => !added.has(event));
   }
 
   #pick(chains: ReadonlyMap<number, unknown>): number | undefined {
@@ -97,41 +87,46 @@ export class Ties {
     return pick === undefined ? undefined : chains.keys().drop(pick).next().value;
   }
 
-  #favoredAmong(chains: ReadonlyMap<number, unknown>): number {
-    const { favored = NaN } = this.plan;
-    if (chains.has(favored)) return favored;
+  /** Adds the starts of the other clients, the handovers of the favored one, and then the remaining ends. */
+  #addFavoring<T extends Tied>(events: readonly T[], order: T[]): void {
+    const favored = this.#favoredIn(events);
+    let lastStage = 0;
+    for (const event of events) {
+      if (!endsHandover(event)) continue;
+      if (event.client === favored) lastStage = event.stage;
+      else this.#addLoosened(event, events, order);
+    }
+    const isInHandover = ({ client, isInvoke, stage }: Tied): boolean =>
+      client === favored && (isInvoke ? stage > 0 : stage < lastStage);
+    for (const event of events) if (isInHandover(event)) order.push(event);
+    for (const event of events) if (!event.isInvoke && !isInHandover(event)) order.push(event);
+  }
+
+  /** Returns Infinity if no client has a handover. */
+  #favoredIn(events: readonly Tied[]): number {
     let lowest = Infinity;
-    for (const client of chains.keys()) lowest = Math.min(lowest, client);
+    for (const event of events) {
+      if (!endsHandover(event)) continue;
+      if (event.client === this.plan.favored) return event.client;
+      lowest = Math.min(lowest, event.client);
+    }
     return lowest;
   }
 
-  /** Lets the rest of a client's operations overlap. */
-  #loosen<T extends Tied>({ events, taken }: Chain<T>, starts: T[], ends: T[]): void {
-    for (let n = taken; n < events.length; n++) {
-      const event = events[n] as T;
-      (event.isInvoke ? starts : ends).push(event);
-      if (!event.isInvoke) continue;
-      this.loosened++;
-      this.loosenedClients.add(event.client);
-    }
+  #addLoosened<T extends Tied>(start: T, events: readonly T[], order: T[]): void {
+    order.push(start);
+    this.loosened++;
+    this.loosenedClients.add(start.client);
+    this.alternatives ||= chainsOf(events).size;
   }
 }
 
-/** An empty chain for each client that has a handover. */
-function chainsOf<T extends Tied>(events: readonly T[]): Map<number, Chain<T>> {
-  const chains = new Map<number, Chain<T>>();
-  for (const { client, stage } of events) {
-    if (stage === 0) continue;
-    const chain = chains.get(client);
-    if (chain === undefined) chains.set(client, { handovers: stage, events: [], taken: 0 });
-    else chain.handovers = stage;
-  }
+const endsHandover = ({ isInvoke, stage }: Tied): boolean => isInvoke && stage > 0;
+
+/** For each client that has a handover, its events after the first starts, from the last to the first. */
+function chainsOf<T extends Tied>(events: readonly T[]): Map<number, T[]> {
+  const chains = new Map<number, T[]>(events.filter(endsHandover).map(({ client }) => [client, []]));
+  for (const event of events.toReversed())
+    if (!event.isInvoke || event.stage > 0) chains.get(event.client)?.push(event);
   return chains;
-}
-
-/** Moves the next ends of a chain, and the starts after them. */
-function handOver<T extends Tied>(chain: Chain<T>, order: T[]): void {
-  const { events } = chain;
-  while (events[chain.taken]?.isInvoke === false) order.push(events[chain.taken++] as T);
-  while (events[chain.taken]?.isInvoke === true) order.push(events[chain.taken++] as T);
 }
