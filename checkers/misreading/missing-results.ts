@@ -37,16 +37,20 @@ function guessedRows(table: OpTable, isOwnModel: boolean): readonly number[] {
   const { size, names, f, outcome, completed } = table;
   const matters = names.map((name) => isOwnModel || [QUERIES, ANSWERED, REFUSABLE].some((all) => all.includes(name)));
   const lacking: number[] = [];
-  const answered = new Set<string>();
+  // Events always have their answer as the value, so they say nothing about the whole operations of another file.
+  const ofEvents = new Set<string>();
+  const ofRecords = new Set<string>();
+  const answeredLike = (row: number) => (table.isOfWholeRecord?.(completed[row] as number) ? ofRecords : ofEvents);
   for (let row = 0; row < size; row++) {
     if (outcome[row] !== OUTCOME.ok || matters[f[row] as number] !== true) continue;
     const name = names[f[row] as number] as string;
+    const answered = answeredLike(row);
     if (withoutResult[completed[row] as number] === 1) lacking.push(row);
     else if (!answered.has(name) && isAnswer(name, table.operation(row))) answered.add(name);
   }
   return lacking.filter((row) => {
     const name = names[f[row] as number] as string;
-    if (isOwnModel || answered.has(name)) return true;
+    if (isOwnModel || answeredLike(row).has(name)) return true;
     return QUERIES.includes(name) && table.operation(row).invoke.value === null;
   });
 }

@@ -45,6 +45,7 @@ export interface JoinFlags extends FormatFlags, Pick<JoinOptions, 'separate' | '
 export interface JoinedInput extends OpenedInput {
   readonly hasTime: boolean;
   readonly places: Places;
+  readonly isOfWholeRecord: (event: number) => boolean;
 }
 
 type ReadPart = Omit<OpenedInput, 'batches'> & { readonly part: Part };
@@ -112,10 +113,19 @@ export async function openJoined(
     }
   }
   const places: Places = { placeOfEvent: (event) => replay.placeOf(event) };
+  const isOfWholeRecord = (event: number): boolean => replay.sourceOf(event)?.part.operations !== undefined;
   const mapping = mappingOf(files, places);
   const { format } = (filled[0] ?? files[0]) as ReadPart;
   const { hasTime } = arrangement;
-  return { format, batches: batches(), torn: () => undefined, hasTime, places, ...(mapping && { mapping }) };
+  return {
+    format,
+    batches: batches(),
+    torn: () => undefined,
+    hasTime,
+    places,
+    isOfWholeRecord,
+    ...(mapping && { mapping }),
+  };
 }
 
 async function readPart(

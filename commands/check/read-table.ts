@@ -97,9 +97,9 @@ async function joinedTable(
   const scanned: { builder?: TableBuilder } = {};
   const newBuilder = (): TableBuilder => (scanned.builder = builderFor(row, options.init?.value, rows));
   const history = await openJoined(paths, options, row, context, events === undefined ? newBuilder : undefined);
-  const { mapping, places, hasTime } = history;
+  const { mapping, places, hasTime, isOfWholeRecord } = history;
   const read = await parseTable(history, paths[0] as string, options, row, events, scanned.builder);
-  const table = Object.assign(read.table, { hasTime: hasTime && read.table.hasTime !== false });
+  const table = Object.assign(read.table, { hasTime: hasTime && read.table.hasTime !== false, isOfWholeRecord });
   return { ...read, table, mapping, places };
 }
 

@@ -59,12 +59,17 @@ export class Replay {
 
   /** The file and line of an event of the history. Call it only after the last `next`. */
   placeOf(index: number): (Partial<Place> & { readonly file: string }) | undefined {
+    const source = this.sourceOf(index);
+    if (source === undefined) return undefined;
+    const line = source.part.lineOf(source.event);
+    return { file: source.part.name, ...(line > 0 && { line }) };
+  }
+
+  /** The file of an event of the history, and its number in the columns. */
+  sourceOf(index: number): { readonly part: Part; readonly event: number } | undefined {
     const { order, parts, partOf } = this.#arrangement;
     const event = order[index - countBelow(this.#assumed, index)];
-    if (event === undefined) return undefined;
-    const part = parts[partOf[event] as number] as Part;
-    const line = part.lineOf(event);
-    return { file: part.name, ...(line > 0 && { line }) };
+    return event === undefined ? undefined : { part: parts[partOf[event] as number] as Part, event };
   }
 
   /** Returns the event instead if it needs the full reader. */

@@ -53,6 +53,8 @@ export interface OpTable {
   readonly otherWrites?: readonly OtherWrite[];
   /** By event index, 1 for each `ok` whose record has no result. The table has the record's value, or null. */
   readonly withoutResult?: Uint8Array | undefined;
+  /** For joined files, whether an event comes from the record of a whole operation. */
+  readonly isOfWholeRecord?: (event: number) => boolean;
   /** False if the order of events says nothing about real time, as in formats that record only sessions. */
   readonly hasTime?: boolean;
   /** The time of each client event by its index, in nanoseconds. Only if the checker has asked for it. */
