@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream';
+import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { plainText } from '../plain-text.js';
 import { firstLineAsHeader, headerIn } from './csv-header.js';
@@ -20,6 +21,18 @@ it('reads the same records wherever the chunks end', async () => {
       { data: { a: ' 2 ', b: '3,' }, line: 5 },
     ]);
   }
+});
+
+it('reads back what a writer of RFC 4180 wrote, before and after the first quote', async () => {
+  const cell = fc.string({ unit: fc.constantFrom('x', 'é', ' ', ',', 'y"', 'y\n'), maxLength: 2 });
+  const rows = fc.array(fc.record({ a: fc.constant('1'), b: fc.constant('2'), c: cell, d: cell }));
+  const written = (text: string): string => (/[",\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
+  const property = fc.asyncProperty(rows, fc.constantFrom('\n', '\r\n'), fc.nat(), async (data, end, seed) => {
+    const text = ['a,b,c,d', ...data.map(({ a, b, c, d }) => [a, b, c, d].map(written).join(','))].join(end);
+    const chunks = (text.match(new RegExp(`.{1,${1 + (seed % 40)}}`, 'gs')) ?? []).map((part) => Buffer.from(part));
+    expect((await recordsIn(text, Readable.from(chunks))).map((record) => record.data)).toEqual(data);
+  });
+  await fc.assert(property, { numRuns: 300, seed: 1 });
 });
 
 it.each([

@@ -1,5 +1,6 @@
 /** Reads the rows of a table (RFC 4180) as objects of strings. Spaces in a cell are part of its value. */
 import { CsvError, Parser } from 'csv-parse';
+import { NEWLINE, QUOTE, SPACE } from '../ascii.js';
 import { formatError } from '../import/text-error.js';
 import { encodingError, MAX_EVENT_BYTES, MAX_EVENT_TEXT } from '../lines.js';
 import { MIN_COLUMNS, type Header } from './csv-header.js';
@@ -11,37 +12,53 @@ const HINT = 'Put a field in double quotes if it holds a separator, and double t
 const NOT_CLOSED = 'a quote in this row is not closed at the end of its field';
 /** The parser keeps quotes that do not enclose a whole field. Here they were meant to, and may have swallowed a row. */
 const MISQUOTED = /^ +".*" *$|^".*" +$|^".*\r?\n/;
+/** The last chunk of `plainText` if the file ends inside a character. */
+const REPLACEMENT = Buffer.from('\uFFFD');
 
 /** Takes the chunks of `plainText`. The iteration throws usage errors. */
 export async function* csvRecords(chunks: AsyncIterable<Uint8Array>, source: string, header: Header): RecordBatches {
   const table = new Table(source, header.line);
+  const parser = parserFor(header);
+  const [separator = ',', ...padded] = header.delimiters;
+  // Until the first quote, each line is a row, and splitting it takes half the time of the parser.
+  let isPlain = padded.length === 0;
+  let held = Buffer.alloc(0);
+  let endsInsideCharacter = false;
+  try {
+    for await (const chunk of chunks) {
+      const bytes = Buffer.concat([held, chunk]);
+      endsInsideCharacter = REPLACEMENT.equals(chunk);
+      isPlain &&= bytes.includes(NEWLINE) && !bytes.includes(QUOTE);
+      const end = isPlain ? bytes.lastIndexOf(NEWLINE) + 1 : bytes.length;
+      held = bytes.subarray(end);
+      if (!isPlain) parser.write(bytes);
+      if (parser.errored) throw table.error(`this row is longer than ${MAX_EVENT_TEXT}`);
+      yield table.recordsOf(isPlain ? splitRows(bytes.toString('utf8', 0, end), separator) : rowsIn(parser));
+    }
+    // Unlike a JSON object that was cut off, the row would look whole.
+    if (endsInsideCharacter) throw encodingError(`${source}:${table.line}`);
+    parser.end(held);
+    for await (const cells of parser) yield table.recordsOf([cells as Cells]);
+  } catch (error) {
+    throw error instanceof CsvError ? table.error(NOT_CLOSED) : error;
+  }
+}
+
+function parserFor({ delimiters }: Header): Parser {
   const parser = new Parser({
-    delimiter: [...header.delimiters],
+    delimiter: [...delimiters],
     record_delimiter: ['\n', '\r\n'],
     max_record_size: MAX_EVENT_BYTES,
     relax_column_count: true,
     // Programs that only join their fields write cells such as: key "x" not found.
     relax_quotes: true,
   });
-  // The loops below throw the error.
-  parser.on('error', () => undefined);
-  let last = Buffer.alloc(0);
-  try {
-    for await (const chunk of chunks) {
-      // The parser keeps a part of the chunk, which the next one may overwrite.
-      last = Buffer.from(chunk);
-      parser.write(last);
-      if (parser.errored) throw parser.errored;
-      yield table.recordsOf(rowsIn(parser));
-    }
-    // For a character that was cut off, `plainText` ends with U+FFFD. Unlike a JSON object, the row would look whole.
-    if (last.toString() === '\uFFFD') throw encodingError(`${source}:${table.line}`);
-    parser.end();
-    for await (const cells of parser) yield table.recordsOf([cells as Cells]);
-  } catch (error) {
-    if (!(error instanceof CsvError)) throw error;
-    throw table.error(error.code === 'CSV_MAX_RECORD_SIZE' ? `this row is longer than ${MAX_EVENT_TEXT}` : NOT_CLOSED);
-  }
+  // With these options, only a long row or a quote that is open at the end is an error. The reader checks for both.
+  return parser.on('error', () => undefined);
+}
+
+function* splitRows(lines: string, separator: string): Generator<Cells> {
+  for (const line of lines.replaceAll('\r\n', '\n').slice(0, -1).split('\n')) yield line.split(separator);
 }
 
 function* rowsIn(parser: Parser): Generator<Cells> {
@@ -81,7 +98,7 @@ class Table {
     const names = (this.#names ??= this.#namesIn(cells));
     // Files that were joined repeat their header.
     if (cells.every((cell, n) => cell.trim() === names[n])) return undefined;
-    if (cells.some((cell) => cell.startsWith('"') || cell !== cell.trim())) this.#assertUnambiguous(cells, names);
+    if (cells.some(hasBlankOrQuoteAtEdge)) this.#assertUnambiguous(cells, names);
     const isShort = cells.length <= names.findLastIndex(Boolean);
     const isLong = cells.findLastIndex((cell) => cell.trim() !== '') >= names.length;
     if (isShort || isLong) throw this.error(`the header has ${names.length} fields, but this row has ${cells.length}`);
@@ -114,6 +131,10 @@ class Table {
     if (cells.some((cell) => MISQUOTED.test(cell)))
       throw this.error(NOT_CLOSED, `${HINT} Put no space between its quotes and the separators.`);
   }
+}
+
+function hasBlankOrQuoteAtEdge(cell: string): boolean {
+  return cell !== '' && (cell.charCodeAt(0) <= QUOTE || cell.charCodeAt(cell.length - 1) <= SPACE);
 }
 
 function sharePadding(cell: string, name: string): boolean {
