@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseJson, repeatedFieldIn } from './json.js';
+import { JsonReader, parseJson, repeatedFieldIn } from './json.js';
 
 const repeatedIn = (text: string) => repeatedFieldIn(text, parseJson(text));
 
@@ -20,6 +20,11 @@ it.each(['{"a":{"a":1},"b":[{"a":2}]}', '{"a":[1],"a":[1.0]}', String.raw`{"a":"
     expect(repeatedIn(text)).toBeUndefined();
   },
 );
+
+it('names the NUL bytes of UTF-16', () => {
+  const text = Buffer.from('{"a":1}', 'utf16le').toString();
+  expect(() => new JsonReader(text).all()).toThrow('UTF-8 text, but found a NUL byte');
+});
 
 it('reads __proto__ as an ordinary field', () => {
   const parsed = parseJson('{"__proto__":{"a":1},"b":9007199254740993}') as object;

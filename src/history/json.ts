@@ -98,7 +98,7 @@ export class JsonStop extends Error {
 
 /**
  * A JSON parser that follows RFC 8259. JSON.parse hides repeated fields and the position of many errors, and is slower
- * with a reviver. The package lossless-json builds each string by characters, which takes 75 times as long.
+ * with a reviver. The package lossless-json builds strings by characters, which is slow for large values.
  */
 export class JsonReader {
   /** The first field that has replaced a different value. */
@@ -190,7 +190,8 @@ export class JsonReader {
   }
 
   #fail(expected: string): never {
-    throw new JsonStop(this.#at, expected);
+    // PowerShell's >> appends UTF-16 to a file in UTF-8, and no editor shows its NUL bytes.
+    throw new JsonStop(this.#at, this.#text[this.#at] === '\0' ? 'UTF-8 text, but found a NUL byte' : expected);
   }
 
   #take(character: string): boolean {
