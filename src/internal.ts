@@ -47,6 +47,7 @@ export { firstPosition, OperationList } from './history/operation-list.js';
 export { orderOf } from './history/order-of.js';
 export { callOrder, type CallColumns } from './history/call-order.js';
 export { searchTies, type TieOutcome } from './history/tie-search.js';
+export { STAND_INS, type StandIn } from './history/table/op-table.js';
 export { Ties } from './history/ties.js';
 export { harmByName } from './history/harm.js';
 export { RACE_KINDS, raceIn, STEERED, type RaceRecord, type RaceScene } from './history/race.js';

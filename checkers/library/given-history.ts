@@ -17,9 +17,11 @@ import {
   callOrder,
   NamedClients,
   reportsError,
+  STAND_INS,
   Ties,
   type CallColumns,
   type PassedOver,
+  type StandIn,
 } from '../../src/internal.js';
 import { isRecorded } from './recorded.js';
 
@@ -246,7 +248,7 @@ function isText(part: unknown): boolean {
 }
 
 /** An event that has no index yet. */
-type Draft = Omit<Op, 'index'> & { readonly lacksResult?: true };
+type Draft = Omit<Op, 'index'> & { readonly standIn?: StandIn };
 type Call = readonly [invoke: Draft, completion?: Draft];
 
 interface Begun {
@@ -314,7 +316,7 @@ function draftsOf(fields: Fields, item: number): Call {
   if (end === undefined) return [invoke];
   const value = type === 'ok' ? dataIn(fields, 'result', where) : argument;
   const completion: Draft = { time: end, type, value, ...common, ...errorIn(fields) };
-  return [invoke, type === 'ok' && !('result' in fields) ? { ...completion, lacksResult: true } : completion];
+  return [invoke, type === 'ok' && !('result' in fields) ? { ...completion, standIn: STAND_INS.nothing } : completion];
 }
 
 function timesIn({ start, end }: Fields, where: string): { readonly start: number; readonly end?: number } {

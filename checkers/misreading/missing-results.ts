@@ -1,5 +1,6 @@
 /** Doubts what stands in for the result of a record that has none. */
 import { OUTCOME, type Operation, type OpTable } from '../../src/index.js';
+import { STAND_INS } from '../../src/internal.js';
 import { withUnknownResult } from '../own-model/missing-results.js';
 import type { Doubt } from './doubts.js';
 
@@ -45,13 +46,16 @@ function guessedRows(table: OpTable, isOwnModel: boolean): readonly number[] {
     if (outcome[row] !== OUTCOME.ok || matters[f[row] as number] !== true) continue;
     const name = names[f[row] as number] as string;
     const answered = answeredLike(row);
-    if (withoutResult[completed[row] as number] === 1) lacking.push(row);
+    if (withoutResult[completed[row] as number]) lacking.push(row);
     else if (!answered.has(name) && isAnswer(name, table.operation(row))) answered.add(name);
   }
   return lacking.filter((row) => {
     const name = names[f[row] as number] as string;
-    if (isOwnModel || answeredLike(row).has(name)) return true;
-    return QUERIES.includes(name) && table.operation(row).invoke.value === null;
+    if (isOwnModel) return true;
+    if (!QUERIES.includes(name)) return answeredLike(row).has(name);
+    if (withoutResult[completed[row] as number] === STAND_INS.nothing) return true;
+    // A value of null is the answer, unless other records have theirs as a result.
+    return answeredLike(row).has(name) && table.operation(row).invoke.value === null;
   });
 }
 

@@ -84,6 +84,12 @@ describe('with a built-in model', () => {
     expect((await check([{ f: 'get' }, ...USUAL], '--model', 'kv')).code).toBe(0);
   });
 
+  it('takes a value of null for the answer, unless other reads have a result', async () => {
+    const lost = { f: 'get', value: null };
+    expect((await check([{ f: 'put', value: 'a' }, lost], '--model', 'kv')).code).toBe(1);
+    expect((await check([...USUAL, lost], '--model', 'kv')).code).toBe(2);
+  });
+
   it('does not take the argument of an add for the new total', async () => {
     const calls = [
       { f: 'add', value: 2, result: 2 },

@@ -23,7 +23,7 @@ export function withUnknownResults(table: OpTable, model: AnyModel | undefined, 
   if (table.withoutResult === undefined || !isOwn(model)) return table;
   const { size, f, outcome, completed, argument, argument2, values } = table;
   const withoutResult = table.withoutResult.slice();
-  const lacksResult = (row: number): boolean => withoutResult[completed[row] as number] === 1;
+  const lacksResult = (row: number): boolean => Boolean(withoutResult[completed[row] as number]);
   const hasResults = new Set<unknown>();
   for (let row = 0; row < size; row++) if (outcome[row] === OUTCOME.ok && !lacksResult(row)) hasResults.add(f[row]);
   const queries = queriesIn(table, model, initial);

@@ -2,6 +2,7 @@ import { isUsageError } from '../../src/errors.js';
 import { DELETE_KEY, isDoomed } from '../../src/history/deletes.js';
 import { withoutKeys } from '../../src/history/table/without-keys.js';
 import { OUTCOME, type OpTable } from '../../src/history/table/index.js';
+import { Ties } from '../../src/history/ties.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
@@ -175,7 +176,7 @@ async function assertNotMisread(
 
 function rereadingOf(name: string, { row }: Reading, options: WatchedOptions, { deadline }: TimedLimits): Rereading {
   const again = { name, timer: new ReadTimer(deadline), isOperation: knownOperations(row), ...formatOf(options) };
-  return { glimpse: options.glimpse, options: again };
+  return { glimpse: options.glimpse, options: { ...again, ties: new Ties(options.ties?.plan) } };
 }
 
 /** Whether the value of `--model` is the path of a module. */

@@ -232,7 +232,7 @@ export class Assembler {
     if (event.final !== undefined) op.final = event.final;
     if (event.error !== undefined) op.error = event.error;
     if (event.ignored !== undefined) op.ignored = event.ignored;
-    if (event.lacksResult !== undefined) op.lacksResult = event.lacksResult;
+    if (event.standIn !== undefined) op.standIn = event.standIn;
     if (event.isStray !== undefined) op.isStray = event.isStray;
     return op;
   }

@@ -3,6 +3,7 @@ import { TRANSACTION } from '../../../src/history/changes.js';
 import { exactNumber, isNumber } from '../../../src/history/exact-number.js';
 import { jsonOf } from '../../../src/history/json.js';
 import type { Key, OpType, ProcessId } from '../../../src/history/op.js';
+import { STAND_INS } from '../../../src/history/table/op-table.js';
 import { errorIn, errorOf, withKafkaFields } from '../broker-fields.js';
 import { hasZone, ignoredIn, isOpType, nanosecondsOf, withUsualNames, wrapperProblem, type Fields } from '../fields.js';
 import { isMarkedFinal, isProcess } from '../parse-op.js';
@@ -58,7 +59,7 @@ export function eventOf(written: Fields, source: string, place: Place): ForeignE
     node: node === null ? undefined : nodeName(node),
     final: isMarkedFinal(fields) || undefined,
     error,
-    lacksResult: (type === 'ok' && fields.value === undefined) || undefined,
+    standIn: type === 'ok' && fields.value === undefined ? STAND_INS.nothing : undefined,
     ignored,
   };
   const problem = synonymProblemIn(written, event);

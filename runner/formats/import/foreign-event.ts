@@ -1,4 +1,5 @@
 import type { Key, OpError, OpType, ProcessId } from '../../../src/history/op.js';
+import type { StandIn } from '../../../src/history/table/op-table.js';
 import type { Place } from './text-error.js';
 
 /** An event from another tool's history, before missing fields are filled in. */
@@ -17,8 +18,8 @@ export interface ForeignEvent {
   readonly node?: string | undefined;
   readonly final?: true | undefined;
   readonly error?: OpError | undefined;
-  /** Set on an `ok` whose record has no result. Its value is then that of the record, or null. */
-  readonly lacksResult?: true | undefined;
+  /** Set on an `ok` whose record has no result. */
+  readonly standIn?: StandIn | undefined;
   /** The names of its other fields. */
   readonly ignored?: readonly string[] | undefined;
   /** Set if the process is made up, because the client is unknown or has another operation open. */

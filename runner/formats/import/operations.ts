@@ -6,6 +6,7 @@ import { jsonOf } from '../../../src/history/json.js';
 import { shorten } from '../../../src/history/call-text.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
 import type { Ties } from '../../../src/history/ties.js';
+import { STAND_INS } from '../../../src/history/table/op-table.js';
 import { hasSendsOrPolls, READS, REFUSED_IF_FALSE } from '../broker-fields.js';
 import type { Clock } from '../clock.js';
 import type { OrderWatch } from '../event-order.js';
@@ -308,7 +309,8 @@ export class Operations {
     const completion = { ...call, ...(claim && { status: claim }), type, error, found: fields.found };
     const event = eventOf({ ...completion, value: answerOf(fields, f) }, this.#source, place);
     const lacksResult = fields.result === undefined && fields.found !== false && claim !== 'unsuccessful';
-    return lacksResult && event.type === 'ok' ? { ...event, lacksResult } : event;
+    if (!lacksResult || event.type !== 'ok') return event;
+    return { ...event, standIn: fields.value === undefined ? STAND_INS.nothing : STAND_INS.value };
   }
 
   /** Reads whose answers are in an unknown field would all seem to have found nothing. */
@@ -367,7 +369,7 @@ function explainsFailure({ found }: Fields, f: string): boolean {
   return REFUSED_IF_FALSE.includes(f) || (READS.includes(f) && found === false);
 }
 
-/** Without a result, the value may be the answer, as in Jepsen's events. `lacksResult` lets the judgment doubt that. */
+/** Without a result, the value may be the answer, as in Jepsen's events. `standIn` lets the judgment doubt that. */
 function answerOf({ result, value }: Fields, f: string): unknown {
   return result === undefined || f === 'txn' ? (result ?? value) : result;
 }

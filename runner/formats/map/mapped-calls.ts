@@ -93,7 +93,7 @@ export class MappedCalls {
     const at = SLOTS * (content % PAGE_CALLS);
     const form = page[at + SLOT.form] as CallForm;
     if (!form.isPlain) return undefined;
-    const { type, f, ignored, lacksResult } = isInvoke ? form.invoke : form.completion;
+    const { type, f, ignored, standIn } = isInvoke ? form.invoke : form.completion;
     const key = page[at + SLOT.key];
     const value = page[at + (isInvoke ? SLOT.argument : SLOT.result)];
     const output = page[at + SLOT.output] as number;
@@ -103,7 +103,7 @@ export class MappedCalls {
         ? { index, time, process, type, f, value, output }
         : { index, time, process, type, f, value, output, key: keyOf(key) };
     if (ignored !== undefined) op.ignored = ignored;
-    if (lacksResult) op.lacksResult = true;
+    if (standIn !== undefined) op.standIn = standIn;
     if (isStray) op.isStray = true;
     return op;
   }
@@ -112,7 +112,7 @@ export class MappedCalls {
     const page = this.#pages[Math.floor(content / PAGE_CALLS)] as unknown[];
     const at = SLOTS * (content % PAGE_CALLS);
     const form = page[at + SLOT.form] as CallForm;
-    const { type, f, final, error, ignored, lacksResult } = isInvoke ? form.invoke : form.completion;
+    const { type, f, final, error, ignored, standIn } = isInvoke ? form.invoke : form.completion;
     const key = page[at + SLOT.key];
     const node = page[at + SLOT.node];
     return {
@@ -127,7 +127,7 @@ export class MappedCalls {
       final,
       error,
       ignored,
-      lacksResult,
+      standIn,
       isStray: isStray || undefined,
     };
   }

@@ -199,7 +199,7 @@ export class EventScanner extends RecordScanner<Layout> {
     if (layout.type !== TYPE.ok) return this.#addFailure(layout, process, row);
     const value = this.#lookUpValue(layout);
     if (Number.isNaN(value) || this.answer?.(value, row) === false) return false;
-    if (layout.lacksResult) this.#builder.noteMissingResult(this.events);
+    if (layout.standIn !== undefined) this.#builder.noteMissingResult(this.events, layout.standIn);
     this.#builder.complete(this.events, process, OUTCOME.ok, this.first, this.#second);
     return true;
   }

@@ -1,5 +1,6 @@
 import type { Key, OpError, OpType, ProcessId } from '../../../src/history/op.js';
 import { marksOf, type Marks } from '../../../src/history/table/circumstances.js';
+import type { StandIn } from '../../../src/history/table/op-table.js';
 import { COLON, HASH, isDigit, LIST, QUOTE } from '../ascii.js';
 import { isFlagName } from '../outcome.js';
 import { FIELD, SECOND_PART, type Sample } from './sample.js';
@@ -19,7 +20,7 @@ export interface SampleEvent extends Marks {
   readonly time?: number | undefined;
   readonly node?: string | undefined;
   readonly error?: OpError | undefined;
-  readonly lacksResult?: true | undefined;
+  readonly standIn?: StandIn | undefined;
   readonly ignored?: readonly string[] | undefined;
 }
 
@@ -59,7 +60,7 @@ export class Layout<Event extends SampleEvent = SampleEvent> {
   readonly hasReason: boolean;
   /** Whether only some texts would. */
   readonly mayHaveReason: boolean;
-  readonly lacksResult: boolean;
+  readonly standIn: StandIn | undefined;
 
   private constructor(event: Event, sample: Sample) {
     const variable = sample.variableOf(event.value);
@@ -75,7 +76,7 @@ export class Layout<Event extends SampleEvent = SampleEvent> {
     this.marks = marksOf(event);
     this.hasReason = event.error !== undefined && variable !== undefined && event.error.code === event.value;
     this.mayHaveReason = event.type === 'fail' && !event.error && typeof event.value === 'string' && !this.hasSteps;
-    this.lacksResult = event.lacksResult === true;
+    this.standIn = event.standIn;
     this.hasError = event.error !== undefined && !this.hasReason;
   }
 

@@ -6,7 +6,7 @@ import { type Key, type Op, type OpError, type OpType, type ProcessId, isClientO
 import { doubled } from '../transactions/pairs.js';
 import { placeOfSet, type SetUse } from '../unordered.js';
 import type { Circumstances } from './circumstances.js';
-import { OUTCOME, valueOf, type OpTable, type OtherWrite } from './op-table.js';
+import { OUTCOME, valueOf, type OpTable, type OtherWrite, type StandIn } from './op-table.js';
 import { NamedClients, type IsOperation } from './named-clients.js';
 import { ProcessSlots } from './process-slots.js';
 import { operationIn } from './rows.js';
@@ -28,8 +28,8 @@ const OUTCOMES: Readonly<Record<Exclude<OpType, 'invoke'>, number>> = {
 export interface ReadOp extends Op {
   /** The names of its fields that were not read. */
   readonly ignored?: readonly string[];
-  /** Set on an `ok` whose record has no result. Its value is then that of the record, or null. */
-  readonly lacksResult?: true;
+  /** Set on an `ok` whose record has no result. */
+  readonly standIn?: StandIn;
   /** Set if its process is made up. */
   readonly isStray?: true;
   /** Set on the completions of a file without invocations, until the reader has made those up. */
@@ -146,7 +146,7 @@ export class TableBuilder {
     }
     if (error !== undefined) this.ignore('error');
     if (error !== undefined && type === 'ok') this.#errorsOfSuccesses.set(op.index, error);
-    if (op.lacksResult === true) this.noteMissingResult(op.index);
+    if (op.standIn !== undefined) this.noteMissingResult(op.index, op.standIn);
     this.#noteSet(op);
     this.addValue(op, process);
   }
@@ -158,10 +158,10 @@ export class TableBuilder {
   }
 
   /** Notes that the record of the completion with this index has no result. */
-  noteMissingResult(index: number): void {
+  noteMissingResult(index: number, standIn: StandIn): void {
     let marks = (this.#withoutResult ??= new Uint8Array(2 * this.#rows));
     while (index >= marks.length) marks = this.#withoutResult = doubled(marks);
-    marks[index] = 1;
+    marks[index] = standIn;
   }
 
   /** Notes that a client's event has a field that is not read. */

@@ -7,6 +7,10 @@ import type { ValueTable } from './values.js';
 /** The codes in the outcome column. An operation that never completed counts as `info`. */
 export const OUTCOME = { ok: 0, fail: 1, info: 2 } as const;
 
+/** What stands in for a missing result: the value of its record, or null if the record has none. */
+export const STAND_INS = { value: 1, nothing: 2 } as const;
+export type StandIn = (typeof STAND_INS)[keyof typeof STAND_INS];
+
 /**
  * The client operations of a history in columnar form, with one row per operation in order of invocation. There is no
  * object per operation, so ten million operations fit in memory and can be checked quickly.
@@ -51,7 +55,7 @@ export interface OpTable {
   readonly strays?: number;
   /** The writes in a file whose outcome is unknown, and whose completion has another value than their invocation. */
   readonly otherWrites?: readonly OtherWrite[];
-  /** By event index, 1 for each `ok` whose record has no result. The table has the record's value, or null. */
+  /** By event index, what stands in for the result of each `ok` whose record has none, or else 0. */
   readonly withoutResult?: Uint8Array | undefined;
   /** For joined files, whether an event comes from the record of a whole operation. */
   readonly isOfWholeRecord?: (event: number) => boolean;
