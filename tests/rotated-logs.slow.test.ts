@@ -79,6 +79,20 @@ describe('a call that spans the cut', () => {
     expect(await joined(parts, '--order', 'lines')).toMatchObject({ code: 1 });
   });
 
+  it.each([
+    ['takes the name of a completion from its invocation', '(r) => (r.type === "ok" ? { ...r, f: undefined } : r)'],
+    [
+      'remembers the invocation',
+      '(r) => r.type === "invoke" ? void open.set(r.process, r) : ' +
+        '{ process: r.process, f: r.f, value: open.get(r.process).value, result: r.value, ' +
+        'start: open.get(r.process).time, end: r.time }',
+    ],
+  ])('goes through a map that %s', async (_, text) => {
+    const map = file(`map-${folders}.mjs`, `const open = new Map();\nexport default ${text};`);
+    const found = { code: 1, out: expect.stringContaining('app.log line 3') as string };
+    expect(await joined(files, '--map', map)).toMatchObject(found);
+  });
+
   it('is refused without --join', async () => {
     expect(await check({ 'app.log': all.slice(4), 'app.log.1': all.slice(0, 4) })).toMatchObject(refusal('add --join'));
   });

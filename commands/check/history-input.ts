@@ -114,16 +114,16 @@ export function inputOf(source: string, flags: FormatFlags, context: CliContext,
 /** A history that is being read, perhaps through a map. */
 export type OpenedInput = OpenedHistory & { readonly mapping?: Mapping };
 
-/** Opens a path or a stream, through the module `map` if there is one. */
+/** Opens a path or a stream, through a map if there is one. A map that is given by its path is loaded anew. */
 export async function openThrough(
-  map: string | undefined,
+  map: string | Mapping['module'] | undefined,
   input: string | AsyncIterable<Uint8Array>,
   options: OpenOptions,
 ): Promise<OpenedInput> {
   if (map === undefined) return openHistory(input, options);
   const { loadMap } = await import('./map/load.js');
   const { openMapped } = await import('../../runner/formats/map/open-mapped.js');
-  const module = await loadMap(map);
+  const module = typeof map === 'string' ? await loadMap(map) : map;
   const { mapper, ...history } = await openMapped(input, module, options);
   return { ...history, mapping: { module, mapper } };
 }

@@ -10,6 +10,7 @@ import { Columns } from '../../runner/formats/join/columns.js';
 import type { Candidates } from '../../runner/formats/join/logs.js';
 import { Part } from '../../runner/formats/join/part.js';
 import { Replay } from '../../runner/formats/join/replay.js';
+import { byAge } from '../../runner/formats/join/rotation.js';
 import { Scanning } from '../../runner/formats/join/scanning.js';
 import { sizeOf } from '../../runner/formats/read-history.js';
 import { step } from '../../runner/formats/read-timer.js';
@@ -48,6 +49,16 @@ export interface JoinedInput extends OpenedInput {
   readonly isOfWholeRecord: (event: number) => boolean;
 }
 
+/** What the reading of all files shares. */
+interface Reading {
+  readonly flags: JoinFlags;
+  readonly row: ModelRow;
+  readonly context: CliContext;
+  readonly columns: Columns;
+  readonly scanning: Scanning | undefined;
+  readonly clock: Clock;
+}
+
 type ReadPart = Omit<OpenedInput, 'batches'> & { readonly part: Part };
 
 /** How many operations to make room for. */
@@ -72,26 +83,7 @@ export async function openJoined(
   const expectedEvents = 2 * expectedRowsIn(paths);
   const columns = new Columns(expectedEvents);
   const scanning = newBuilder && new Scanning(newBuilder, expectedEvents);
-  const clock = new Clock();
-  const files: ReadPart[] = [];
-  for (const path of paths) {
-    const part = new Part(path, columns, order ?? 'time', isOperation);
-    clock.beginFile();
-    const ofPart = {
-      ...flags,
-      order: undefined,
-      clock,
-      ties: ties?.forPart(),
-      period: part.period,
-      glimpse: new Glimpse(path),
-    };
-    const file = await readPart(part, ofPart, row, context, scanning).catch(async (error: unknown) => {
-      throw await withMapOffer(error, path, ofPart, Object.keys(row.operations));
-    });
-    warnOfTornLine(file.torn(), context, `${printable(path)}: `);
-    if (part.to === part.from) notice(context, `faultline: ${printable(path)} has no events to join`);
-    files.push(file);
-  }
+  const files = await readParts(paths, { flags, row, context, columns, scanning, clock: new Clock() });
 
   const filled = files.filter(({ part }) => part.to > part.from);
   const parts = filled.map(({ part }) => part);
@@ -128,24 +120,45 @@ export async function openJoined(
   };
 }
 
+async function readParts(paths: readonly string[], reading: Reading): Promise<readonly ReadPart[]> {
+  const { flags, row, context, columns, clock } = reading;
+  const files: ReadPart[] = [];
+  for (const sequence of sequencesOf(paths, flags)) {
+    for (const [n, path] of sequence.entries()) {
+      const previous = n === 0 ? undefined : files.at(-1);
+      const part = new Part(path, columns, formatOf(flags).order ?? 'time', knownOperations(row));
+      part.previous = previous?.part;
+      clock.beginFile();
+      const glimpse = new Glimpse(path);
+      const ofPart = { ...flags, order: undefined, ties: flags.ties?.forPart(), period: part.period, glimpse };
+      const map = previous?.mapping?.module ?? flags.map;
+      const file = await readPart(part, map, { ...reading, flags: ofPart }).catch(async (error: unknown) => {
+        throw await withMapOffer(error, path, ofPart, Object.keys(row.operations));
+      });
+      warnOfTornLine(file.torn(), context, `${printable(path)}: `);
+      if (part.to === part.from) notice(context, `faultline: ${printable(path)} has no events to join`);
+      files.push(file);
+    }
+  }
+  return files;
+}
+
+/** A map may remember earlier records, so it gets the files of a rotated log in their order. */
+function sequencesOf(paths: readonly string[], { map, order, separate }: JoinFlags): readonly (readonly string[])[] {
+  if (map === undefined || separate === true) return paths.map((path) => [path]);
+  return order === 'lines' ? [paths] : byAge(paths);
+}
+
 async function readPart(
   part: Part,
-  flags: FormatFlags & { readonly clock: Clock },
-  row: ModelRow,
-  context: CliContext,
-  scanning: Scanning | undefined,
+  map: string | Mapping['module'] | undefined,
+  { flags, row, context, scanning, clock }: Reading,
 ): Promise<ReadPart> {
   const isOperation = knownOperations(row);
   const { input, options } = inputOf(part.name, flags, context, isOperation);
   // Each file allocates several buffers of a chunk's size.
-  const opening: OpenOptions = {
-    ...options,
-    clock: flags.clock,
-    collector: part,
-    mayBlock: true,
-    chunkBytes: SAMPLE_BYTES,
-  };
-  if (flags.map !== undefined) return drained(await openThrough(flags.map, input, opening), part);
+  const opening: OpenOptions = { ...options, clock, collector: part, mayBlock: true, chunkBytes: SAMPLE_BYTES };
+  if (map !== undefined) return drained(await openThrough(map, input, opening), part);
   const text = await openText(input, opening);
   const { format } = text;
   if (scanning === undefined || !canScan(format)) return drained(await eventsIn(text, opening), part);

@@ -144,11 +144,8 @@ export class Assembler {
   }
 
   #collect(event: ForeignEvent, collector: Collector): Op {
-    const { process = 0, type, key, value } = event;
     collector.add(event);
-    if (type === 'invoke') this.#open.set(process, event);
-    else this.#open.delete(process);
-    return this.#op(event, process, key, value);
+    return this.#op(event, event.process ?? 0, event.key, event.value);
   }
 
   #isOfClient(process: ProcessId, event: ForeignEvent, isOpen: boolean): boolean {

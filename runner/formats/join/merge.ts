@@ -18,6 +18,9 @@ interface Files {
 }
 
 const NONE = -1;
+/** A merge sort is fast enough for this many sorted runs. */
+const FEW_LOGS = 4;
+const EVENTS_PER_BUCKET = 4;
 
 /** The events in the order of the files and their lines. */
 export function inTurn(parts: readonly Part[], { size }: Columns): Int32Array {
@@ -37,7 +40,8 @@ function countInto(order: Int32Array, start: number, from: number, to: number): 
 export function byTime(files: Files, ties: Ties): Int32Array {
   const { columns } = files.parts[0] as Part;
   const time = columns.time.subarray(0, columns.size);
-  const order = orderOf(time, inTurn(files.logs.flat(), columns));
+  const inLogs = inTurn(files.logs.flat(), columns);
+  const order = orderOf(time, files.logs.length > FEW_LOGS ? roughlySorted(inLogs, time, files.spans) : inLogs);
   const instants = new Instants(files, columns, ties);
   for (let from = 0, to = 1; from < order.length; from = to++) {
     const instant = time[order[from] as number];
@@ -46,6 +50,32 @@ export function byTime(files: Files, ties: Ties): Int32Array {
   }
   if (ties.loosened > 0) separateOverlapping(order, files, columns);
   return order;
+}
+
+/** A stable counting sort into equal stretches of time, which leaves each event near its place. */
+function roughlySorted(events: Int32Array, time: Float64Array, spans: readonly Span[]): Int32Array {
+  const buckets = Math.ceil(events.length / EVENTS_PER_BUCKET);
+  const scale = (buckets - 1) / (spans.reduce((latest, { last }) => Math.max(latest, last), 0) || 1);
+  const next = new Int32Array(buckets + 1);
+  const sorted = new Int32Array(events.length);
+  countByBucket(time, scale, next);
+  for (let n = 0; n < events.length; n++) {
+    const event = events[n] as number;
+    const bucket = ((time[event] as number) * scale) | 0;
+    const at = next[bucket] as number;
+    next[bucket] = at + 1;
+    sorted[at] = event;
+  }
+  return sorted;
+}
+
+/** Gives each bucket the number of events in the earlier ones. */
+function countByBucket(time: Float64Array, scale: number, counts: Int32Array): void {
+  for (let event = 0; event < time.length; event++) {
+    const after = (((time[event] as number) * scale) | 0) + 1;
+    counts[after] = (counts[after] as number) + 1;
+  }
+  for (let n = 1; n < counts.length; n++) counts[n] = (counts[n] as number) + (counts[n - 1] as number);
 }
 
 /**

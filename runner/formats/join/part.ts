@@ -50,6 +50,8 @@ export class Part implements Collector {
   scanned: ScannedEvents | undefined;
   /** The line of a whole operation that the fast scanner has taken, by its content. */
   lineOfCall: ((content: number) => number) | undefined;
+  /** The file that a map has read before this one, because they are named like one log. */
+  previous: Part | undefined;
   readonly clock: Clock;
   readonly #isOperation: IsOperation;
   readonly #parsed = new ParsedEvents();
@@ -97,6 +99,12 @@ export class Part implements Collector {
       this.#add(hasTime ? first + time : NaN, isInvoke ? 'invoke' : 'ok', true, actor, content, 0);
       if (isStray) this.columns.markStray(this.to - 1);
     }
+  }
+
+  openCallOf(process: ProcessId): string | undefined {
+    const last = this.#stints.get(process)?.last;
+    if (last === undefined) return this.previous?.openCallOf(process);
+    return this.operations === undefined && this.columns.isInvoke(last) ? this.eventAt(last).f : undefined;
   }
 
   /** An event of a file that has no whole operations. Only its type, name, key, value and marks are its own. */

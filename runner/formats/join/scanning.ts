@@ -2,9 +2,11 @@ import { countBelow } from '../../../src/history/order-of.js';
 import type { TableBuilder } from '../../../src/history/table/index.js';
 import { doubled } from '../../../src/history/transactions/pairs.js';
 import { NEWLINE } from '../ascii.js';
+import type { Operations } from '../import/operations.js';
 import { isBlank } from '../import/pieces.js';
 import type { Deferral, Scanners } from '../scan/deferral.js';
 import type { Scan } from '../scan/event-scanner.js';
+import type { OperationScanner } from '../scan/operation-scanner.js';
 import { scannerOf } from '../scan/stepped.js';
 import type { Syntax } from '../scan/tokens.js';
 import { HeldEvents, type Position } from './held-events.js';
@@ -19,6 +21,7 @@ export class Scanning implements Deferral, Position {
   readonly #expectedEvents: number;
   readonly #scanners = new Map<Syntax, HeldEvents>();
   readonly #all: HeldEvents[] = [];
+  readonly #operationScanners = new Map<string, OperationScanner>();
   #part: Part | undefined;
   /** The contents of the scanned operations of the current file, which increase, and their lines. */
   #calls = noCalls();
@@ -62,6 +65,17 @@ export class Scanning implements Deferral, Position {
     return { adding: reading.adding, reading };
   }
 
+  operationScannerOf(operations: Operations, syntax: Syntax, expected: number, create: () => OperationScanner) {
+    const kind = operations.isNested ? `nested ${syntax}` : syntax;
+    const earlier = this.#operationScanners.get(kind);
+    earlier?.turnTo(operations, expected);
+    if (earlier !== undefined) return earlier;
+    const scanner = create();
+    scanner.onCall = (content, from) => this.#noteCall(content, from);
+    this.#operationScanners.set(kind, scanner);
+    return scanner;
+  }
+
   /** Sets the index of the next event that a scanner adds to the table. */
   setIndex(index: number): void {
     for (let n = 0; n < this.#all.length; n++) (this.#all[n] as HeldEvents).adding.events = index;
@@ -88,7 +102,7 @@ export class Scanning implements Deferral, Position {
     return this.#line++;
   }
 
-  noteCall(content: number, from: number): void {
+  #noteCall(content: number, from: number): void {
     const calls = this.#calls;
     if (calls.size === calls.lines.length) {
       calls.contents = doubled(calls.contents);

@@ -160,8 +160,8 @@ export class Mapper {
   #withName(fields: Fields): Fields {
     const { f, type, process } = fields;
     if (f !== undefined || type === 'invoke' || !isProcess(process)) return fields;
-    const invoked = this.#assembler.invocationOf(process);
-    return invoked === undefined ? fields : { ...fields, f: invoked.f };
+    const name = this.#options.collector?.openCallOf(process) ?? this.#assembler.invocationOf(process)?.f;
+    return name === undefined ? fields : { ...fields, f: name };
   }
 
   #addEvent(event: ForeignEvent): void {

@@ -1,5 +1,8 @@
 import type { TableBuilder } from '../../../src/history/table/index.js';
+import type { Operations } from '../import/operations.js';
 import type { EventScanner, Scan } from './event-scanner.js';
+import type { OperationScanner } from './operation-scanner.js';
+import type { Syntax } from './tokens.js';
 
 export interface Scanners {
   /** Adds events to the table. */
@@ -13,6 +16,11 @@ export interface Deferral {
   scannersOf(builder: TableBuilder, scan: Scan): Scanners;
   /** Announces a scan from an offset in this line. */
   begin(bytes: Buffer, from: number, line: number): void;
-  /** Notes that the scanner has taken the whole operation at an offset, and has given it this `Moment.content`. */
-  noteCall(content: number, from: number): void;
+  /** The scanner for the whole operations of the current file. `create` is called unless an earlier one can go on. */
+  operationScannerOf(
+    operations: Operations,
+    syntax: Syntax,
+    expected: number,
+    create: () => OperationScanner,
+  ): OperationScanner;
 }

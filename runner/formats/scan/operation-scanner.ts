@@ -7,7 +7,6 @@ import type { Moment } from '../import/calls.js';
 import type { ForeignEvent } from '../import/foreign-event.js';
 import { eventAt, NAMES_OF_F, NEVER, type Operations } from '../import/operations.js';
 import { isProcess } from '../parse-op.js';
-import type { Deferral } from './deferral.js';
 import type { EventScanner } from './event-scanner.js';
 import { ABSENT, isTime, Layout } from './layouts.js';
 import { RecordScanner } from './record-scanner.js';
@@ -31,14 +30,14 @@ interface CallLayout {
  * them to the scanner of events when `Operations` has sorted them.
  */
 export class OperationScanner extends RecordScanner<CallLayout> {
-  readonly #operations: Operations;
+  #operations: Operations;
   readonly #events: EventScanner;
   readonly #builder: TableBuilder;
   readonly #layouts: CallLayout[] = [];
   /** For each operation, the ID of its layout and the codes of its `kept` fields. */
   readonly #tape: Tape;
   /** Set if the file is one of several. */
-  deferral: Deferral | undefined;
+  onCall: ((content: number, from: number) => void) | undefined;
 
   /** `expected` is an estimate of the number of operations. Memory that is never touched costs nothing. */
   constructor(operations: Operations, events: EventScanner, builder: TableBuilder, expected: number) {
@@ -53,6 +52,13 @@ export class OperationScanner extends RecordScanner<CallLayout> {
     this.#events = events;
     this.#builder = builder;
     this.#tape = new Tape(events, builder, 4 * expected);
+    this.turnTo(operations, expected);
+  }
+
+  /** Goes on with the operations of another file, whose records are likely to have the same shapes. */
+  turnTo(operations: Operations, expected: number): void {
+    operations.hasAnswers ||= this.#operations.hasAnswers;
+    this.#operations = operations;
     operations.calls.expect(expected);
     operations.scanned = (moment) => {
       const event = this.#replay(moment);
@@ -107,7 +113,7 @@ export class OperationScanner extends RecordScanner<CallLayout> {
 
     const tape = this.#tape;
     this.#operations.calls.add(start, end, process as ProcessId | undefined, tape.used);
-    this.deferral?.noteCall(tape.used, from);
+    this.onCall?.(tape.used, from);
     tape.keep(id);
     tape.keepFields(kept);
     return true;

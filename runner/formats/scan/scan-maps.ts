@@ -11,6 +11,7 @@ import { Invocations } from '../import/invocations.js';
 import { EdnEvents } from '../import/jepsen-edn.js';
 import { JsonEvents } from '../import/jepsen-json.js';
 import { keyedEvent } from '../import/keyed-event.js';
+import type { Operations } from '../import/operations.js';
 import { Pieces, type PieceEvents } from '../import/pieces.js';
 import type { Place } from '../import/text-error.js';
 import { newlinesIn } from '../lines.js';
@@ -111,13 +112,17 @@ export class MapReader implements TableReader {
   /** The first record tells whether the file has events or whole operations. */
   #scanner(): Pick<EventScanner, 'scan'> | undefined {
     const { operations } = this.#assembler;
-    const events = this.#eventScanner;
     if (this.#parser.isClosed || this.#assembler.lacksInvocations) return undefined;
     if (operations === undefined) return this.#assembler.hasEvents ? this.#reading : undefined;
     if (this.#isKeyed) return undefined;
-    this.#operationScanner ??= new OperationScanner(operations, events, this.#builder, this.#expectedRows);
-    this.#operationScanner.deferral = this.#deferral;
-    return this.#operationScanner;
+    return (this.#operationScanner ??= this.#scannerOf(operations));
+  }
+
+  #scannerOf(operations: Operations): OperationScanner {
+    const events = this.#eventScanner;
+    const rows = this.#expectedRows;
+    const create = (): OperationScanner => new OperationScanner(operations, events, this.#builder, rows);
+    return this.#deferral?.operationScannerOf(operations, events.reader.syntax, rows, create) ?? create();
   }
 
   #sampleEvent(fields: Fields): ForeignEvent | undefined {
