@@ -18,7 +18,7 @@ export function benchConsistency(): void {
     const history = [...generate({ ...BASE, ...change })];
     const cells = LEVELS.map((level) => {
       const before = process.cpuUsage();
-      const { valid } = checkPromise(level, history, { timeLimitMs: 30_000 });
+      const { valid } = checkPromise(level, history, { timeLimitMs: 30_000, allowUnknown: true });
       const { user, system } = process.cpuUsage(before);
       const verdict = valid === true ? '' : valid === false ? ', violated' : ', unknown';
       return `${((user + system) / 1e6).toFixed(1)} s${verdict}`;

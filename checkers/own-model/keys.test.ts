@@ -37,9 +37,10 @@ describe('a model that reads the key', () => {
   });
 
   it('may be written as steps, and its findings show the operations as they were recorded', () => {
-    const { apply: _apply, ...parts } = FILES;
     const model = defineModel<Files>({
-      ...parts,
+      name: FILES.name,
+      operations: FILES.operations,
+      init: () => ({}),
       step(files, { f, key = '', argument, known, result }) {
         if (f === 'put') return { ...files, [key]: argument };
         if (f === 'copy') return { ...files, [String(argument)]: files[key] ?? null };

@@ -74,7 +74,7 @@ function queriesIn(table: OpTable, written: AnyModel, initial: unknown): Readonl
     const { f, key, value } = table.operation(row).invoke;
     const effect = attempt((): Effect => {
       const state = states.has(key) ? states.get(key) : model.init(initial);
-      const after = (argument: unknown) => model.step(state, { f, argument, known: false, result: undefined });
+      const after = (argument: unknown) => model.step(state, { f, key, argument, known: false, result: undefined });
       const next = after(value);
       if (next === undefined) return 'changes';
       states.set(key, next);
