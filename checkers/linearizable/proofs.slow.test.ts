@@ -8,11 +8,13 @@ import { checkOperations } from './check.js';
 import type { KeyFinding } from './judge.js';
 
 const LIMITS = { timeLimitMs: 600_000, memoryLimitBytes: 2 ** 29 };
+const SHORT = 7;
+const LONG = 170;
 const RESULTS = [0, 1, 2];
 const STYLES = ['apply', 'faithful step', 'step that ignores unknown outcomes', 'arbitrary step'] as const;
 
-/** A random automaton as a model of some style, and a history of it in which some answers are replaced. */
-function caseOf(seed: number, style: (typeof STYLES)[number]) {
+/** A random automaton as a model of some style, and a history of it in which some of the last answers are replaced. */
+function caseOf(seed: number, style: (typeof STYLES)[number], calls = SHORT) {
   const random = Random.fromSeed(seed);
   const states = [0, 1, 2, 3].slice(0, 2 + random.int(3));
   const table = Array.from({ length: 2 + random.int(4) }, () => {
@@ -42,8 +44,9 @@ function caseOf(seed: number, style: (typeof STYLES)[number]) {
     ask: () => ({ f: 'call', value: random.int(table.length) }),
     answer: (state: number, _f: string, argument: unknown) => cell(state, { argument }),
   };
-  const run = { clients: 1 + random.int(4), seed, calls: 7, crashes: random.pick([0, 0, 0.2]) };
-  const spoil = (op: Op): Op => (op.type === 'ok' && random.int(5) === 0 ? { ...op, value: random.pick(RESULTS) } : op);
+  const run = { clients: 1 + random.int(4), seed, calls, crashes: random.pick([0, 0, 1.4 / calls]) };
+  const isLate = ({ type, index }: Op): boolean => type === 'ok' && index >= 2 * (calls - SHORT);
+  const spoil = (op: Op): Op => (isLate(op) && random.int(5) === 0 ? { ...op, value: random.pick(RESULTS) } : op);
   const operations = operationsOf([...longRun(service, run)].map(spoil));
   return { model, operations: operations.filter(({ completion }) => completion?.type !== 'fail') };
 }
@@ -115,6 +118,22 @@ describe('a proof for a random model', { ...BOTH_TIERS, timeout: 600_000 }, () =
     }
     expect(seen.invalid).toBeGreaterThan(cases(4000) / 5);
     expect(seen.minimal).toBeGreaterThan(0.95 * seen.invalid);
+  });
+
+  it.each(STYLES)('ends with that answer in a long history too: %s', (style) => {
+    let narrowed = 0;
+    for (let seed = 0; seed < cases(40); seed++) {
+      const { model, operations } = caseOf(seed, style, LONG);
+      const [anomaly] = checkOperations(operations, model, LIMITS).anomalies;
+      if (anomaly === undefined) continue;
+      const end = anomaly.ops.at(-1)!;
+      const until = (last: number): readonly Operation[] => operations.filter((one) => endOf(one) <= last);
+      const where = `seed ${seed}: ${anomaly.message}`;
+      expect(isPossible(operations, model, until(end), recorded), where).toBe(false);
+      expect(isPossible(operations, model, until(end - 1), anyResult), where).toBe(true);
+      if (anomaly.ops.length > 2) narrowed++;
+    }
+    expect(narrowed).toBeGreaterThan(0);
   });
 });
 
