@@ -17,12 +17,12 @@ type Transition<O, R> = (state: unknown, op: O, seen?: Seen) => R;
  * late, or if the state cannot be copied.
  */
 export function madePure(model: AnyModel): AnyModel {
-  const calls = new Map<string, number>();
+  const calls = new Map<string, { count: number }>();
   let modifies = false;
 
   function examine<O extends Input>(transition: Transition<O, unknown>, state: unknown, op: O): void {
-    const count = (calls.get(op.f) ?? 0) + 1;
-    calls.set(op.f, count);
+    const tally = calls.get(op.f) ?? calls.getOrInsert(op.f, { count: 0 });
+    const count = ++tally.count;
     if (count > PROBES && count % SAMPLE !== 0) return;
     if (notData(state) !== undefined) return requireUnchanged(model, transition, state, op);
     modifies = modifiesCopies(transition, state, op);

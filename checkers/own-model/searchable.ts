@@ -26,7 +26,8 @@ export function searchable(written: AnyModel, used = written): AnyModel {
   function key(state: unknown): string {
     if (state instanceof Several) return state.key;
     // A model that was not made by defineModel may return a number.
-    const text = String((used as { key(state: unknown): unknown }).key(state));
+    const given: unknown = used.key(state);
+    const text = typeof given === 'string' ? given : String(given);
     assertExactState(name, state, text);
     return text;
   }

@@ -71,6 +71,7 @@ export class Watch {
   readonly unchecked = new Map<string, ModelOp[]>();
   readonly #calls = new Map<string, ModelOp[]>();
   readonly #ids: StateIds;
+  readonly #hasApply: boolean;
   #compared = 0;
   /** What `apply` returned during the latest step, if that has been reported. It spares a second call. */
   #answer: Parameters<Seen>[0];
@@ -80,6 +81,7 @@ export class Watch {
 
   constructor(model: AnyModel, initial: unknown) {
     this.model = model;
+    this.#hasApply = 'apply' in model;
     this.#ids = new StateIds({ key: (state) => String(attempt(() => model.key(state))), keyIsHash: true });
     this.states = this.#ids.states;
     for (const state of statesIn(model.init(initial))) this.#noteState(state);
@@ -112,7 +114,7 @@ export class Watch {
     }
     if (isMarked(next)) for (const one of statesIn(next)) this.#noteState(one);
     else this.#noteState(next);
-    if ('apply' in this.model) this.#noteResult(state, op);
+    if (this.#hasApply) this.#noteResult(state, op);
     else this.#noteNo(next, op);
     return next;
   }
