@@ -93,6 +93,22 @@ describe('a call that spans the cut', () => {
     expect(await joined(files, '--map', map)).toMatchObject(found);
   });
 
+  it('needs no process', async () => {
+    const nameless = Object.entries(files).map(([name, some]) => [
+      name,
+      some.map((one) => ({ ...one, process: null })),
+    ]);
+    const texts = nameless.map(([name, some]) => [name, JSON.stringify(some)]);
+    expect(await joined(Object.fromEntries(texts) as Files)).toMatchObject({ code: 1, err: '' });
+  });
+
+  it('is ordered by --order index', async () => {
+    const indexed = all.map((event, index) => ({ ...event, time: undefined, index }));
+    expect(await joined({ a: indexed.slice(3), b: indexed.slice(0, 3) }, '--order', 'index')).toMatchObject({
+      code: 1,
+    });
+  });
+
   it('is refused without --join', async () => {
     expect(await check({ 'app.log': all.slice(4), 'app.log.1': all.slice(0, 4) })).toMatchObject(refusal('add --join'));
   });

@@ -126,8 +126,7 @@ async function readParts(paths: readonly string[], reading: Reading): Promise<re
   for (const sequence of sequencesOf(paths, flags)) {
     for (const [n, path] of sequence.entries()) {
       const previous = n === 0 ? undefined : files.at(-1);
-      const part = new Part(path, columns, formatOf(flags).order ?? 'time', knownOperations(row));
-      part.previous = previous?.part;
+      const part = new Part(path, columns, formatOf(flags).order ?? 'time', knownOperations(row), previous?.part);
       clock.beginFile();
       const glimpse = new Glimpse(path);
       const ofPart = { ...flags, order: undefined, ties: flags.ties?.forPart(), period: part.period, glimpse };
@@ -143,9 +142,9 @@ async function readParts(paths: readonly string[], reading: Reading): Promise<re
   return files;
 }
 
-/** A map may remember earlier records, so it gets the files of a rotated log in their order. */
-function sequencesOf(paths: readonly string[], { map, order, separate }: JoinFlags): readonly (readonly string[])[] {
-  if (map === undefined || separate === true) return paths.map((path) => [path]);
+/** The files of a rotated log are read in their order, because a map may remember earlier records. */
+function sequencesOf(paths: readonly string[], { order, separate }: JoinFlags): readonly (readonly string[])[] {
+  if (separate === true) return paths.map((path) => [path]);
   return order === 'lines' ? [paths] : byAge(paths);
 }
 

@@ -121,8 +121,10 @@ function assertNeedsNoTime({ name, places }: ReadHistory, row: ModelRow, level: 
   const isPossible = level === undefined ? timeless.some(isLevel) : timeless.includes(level);
   if (isPossible) return;
   const subject = level === undefined ? `the model ${row.name}` : `--promise ${level}`;
-  const clock = places === undefined ? '' : ', with times from one clock';
-  const record = `Record both the start and the end of each operation${clock}.`;
+  const ofJoined =
+    ', with times from one clock. If the files are one log, name them from the oldest to the newest and add ' +
+    '--order lines';
+  const record = `Record both the start and the end of each operation${places === undefined ? '' : ofJoined}.`;
   const hint =
     timeless.length === 0 ? record : `${record} Or use a --promise without real time. ${choicesAmong(timeless)}`;
   throw usageError(`${name} does not record when its operations ran, which ${subject} needs`, hint);

@@ -7,9 +7,8 @@ const SHORT = 16;
  */
 export function orderOf(keys: Float64Array, order: Int32Array = indicesOf(keys)): Int32Array {
   const spare = new Int32Array(order.length);
-  for (let from = 0; from < order.length; from += SHORT) insertEach(keys, order, from, from + SHORT);
-  for (let width = SHORT; width < order.length; width *= 2)
-    for (let middle = width; middle < order.length; middle += 2 * width) merge(keys, order, spare, middle, width);
+  sortShortRanges(keys, order);
+  for (let width = SHORT; width < order.length; width *= 2) mergePairs(keys, order, spare, width);
   return order;
 }
 
@@ -28,6 +27,14 @@ function indicesOf(keys: Float64Array): Int32Array {
   const indices = new Int32Array(keys.length);
   for (let n = 0; n < indices.length; n++) indices[n] = n;
   return indices;
+}
+
+function sortShortRanges(keys: Float64Array, order: Int32Array): void {
+  for (let from = 0; from < order.length; from += SHORT) insertEach(keys, order, from, from + SHORT);
+}
+
+function mergePairs(keys: Float64Array, order: Int32Array, spare: Int32Array, width: number): void {
+  for (let middle = width; middle < order.length; middle += 2 * width) merge(keys, order, spare, middle, width);
 }
 
 function insertEach(keys: Float64Array, order: Int32Array, from: number, to: number): void {

@@ -27,13 +27,19 @@ interface Open {
  * there is exactly one match, because a guess could change the verdict.
  */
 export class Nameless {
-  readonly #source: string;
+  #source: string;
   /** By their name, the open invocations. */
   readonly #open = new Map<string, Open>();
   #next = FIRST;
 
   constructor(source: string) {
     this.#source = source;
+  }
+
+  /** Keeps the open invocations for the next file of a rotated log. */
+  goingOnIn(source: string): this {
+    this.#source = source;
+    return this;
   }
 
   processOf(event: ForeignEvent): number {

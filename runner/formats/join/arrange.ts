@@ -35,7 +35,9 @@ export interface Arrangement {
   readonly candidates: Candidates;
 }
 
-const AS_ONE_LOG = 'If the files are one log, name them from the oldest to the newest and add --order lines.';
+const AS_ONE_LOG =
+  'If the files are one log, name them from the oldest to the newest and add --order lines, or add --order index if ' +
+  'its events have indices.';
 
 /** `parts` have been read, and are not empty. Throws a usage error if their events have no common order. */
 export function arranged(parts: readonly Part[], columns: Columns, options: JoinOptions): Arrangement {

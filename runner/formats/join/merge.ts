@@ -42,12 +42,7 @@ export function byTime(files: Files, ties: Ties): Int32Array {
   const time = columns.time.subarray(0, columns.size);
   const inLogs = inTurn(files.logs.flat(), columns);
   const order = orderOf(time, files.logs.length > FEW_LOGS ? roughlySorted(inLogs, time, files.spans) : inLogs);
-  const instants = new Instants(files, columns, ties);
-  for (let from = 0, to = 1; from < order.length; from = to++) {
-    const instant = time[order[from] as number];
-    while (to < order.length && time[order[to] as number] === instant) to++;
-    if (to - from > 1) instants.settle(order, from, to);
-  }
+  new Instants(files, columns, ties).settleAll(order);
   if (ties.loosened > 0) separateOverlapping(order, files, columns);
   return order;
 }
@@ -59,6 +54,7 @@ function roughlySorted(events: Int32Array, time: Float64Array, spans: readonly S
   const next = new Int32Array(buckets + 1);
   const sorted = new Int32Array(events.length);
   countByBucket(time, scale, next);
+  accumulate(next);
   for (let n = 0; n < events.length; n++) {
     const event = events[n] as number;
     const bucket = ((time[event] as number) * scale) | 0;
@@ -69,12 +65,15 @@ function roughlySorted(events: Int32Array, time: Float64Array, spans: readonly S
   return sorted;
 }
 
-/** Gives each bucket the number of events in the earlier ones. */
+/** Gives each bucket the number of events in the one before. */
 function countByBucket(time: Float64Array, scale: number, counts: Int32Array): void {
   for (let event = 0; event < time.length; event++) {
     const after = (((time[event] as number) * scale) | 0) + 1;
     counts[after] = (counts[after] as number) + 1;
   }
+}
+
+function accumulate(counts: Int32Array): void {
   for (let n = 1; n < counts.length; n++) counts[n] = (counts[n] as number) + (counts[n - 1] as number);
 }
 
@@ -111,8 +110,17 @@ class Instants {
     this.#hasEnded = new Uint8Array(this.#seenAt.length);
   }
 
+  settleAll(order: Int32Array): void {
+    const { time } = this.#columns;
+    for (let from = 0, to = 1; from < order.length; from = to++) {
+      const instant = time[order[from] as number];
+      while (to < order.length && time[order[to] as number] === instant) to++;
+      if (to - from > 1) this.#settle(order, from, to);
+    }
+  }
+
   /** Rearranges order[from, to), whose events are in the order of their logs and lines. */
-  settle(order: Int32Array, from: number, to: number): void {
+  #settle(order: Int32Array, from: number, to: number): void {
     const events = this.#events;
     const count = to - from;
     const firstLane = this.#laneOf(order[from] as number);

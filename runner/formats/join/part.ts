@@ -50,24 +50,26 @@ export class Part implements Collector {
   scanned: ScannedEvents | undefined;
   /** The line of a whole operation that the fast scanner has taken, by its content. */
   lineOfCall: ((content: number) => number) | undefined;
-  /** The file that a map has read before this one, because they are named like one log. */
-  previous: Part | undefined;
   readonly clock: Clock;
+  readonly #previous: Part | undefined;
   readonly #isOperation: IsOperation;
   readonly #parsed = new ParsedEvents();
   readonly #stints = new Map<ProcessId, Stint>();
   readonly #nameless: Nameless;
   /** The actors of the open operations that have no client, by the process that was made up for them. */
-  readonly #openStrays = new Map<ProcessId, number>();
+  readonly #openStrays: Map<ProcessId, number>;
 
-  constructor(name: string, columns: Columns, clock: Clock, isOperation: IsOperation) {
+  /** `previous` is the file that is named like the one before this in a log. Events without a process need it. */
+  constructor(name: string, columns: Columns, clock: Clock, isOperation: IsOperation, previous?: Part) {
     this.name = name;
     this.columns = columns;
     this.from = columns.size;
     this.to = columns.size;
     this.clock = clock;
     this.#isOperation = isOperation;
-    this.#nameless = new Nameless(name);
+    this.#previous = previous;
+    this.#nameless = previous === undefined ? new Nameless(name) : previous.#nameless.goingOnIn(name);
+    this.#openStrays = new Map(previous === undefined || previous.operations ? [] : previous.#openStrays);
   }
 
   add(event: MarkedEvent): void {
@@ -103,7 +105,7 @@ export class Part implements Collector {
 
   openCallOf(process: ProcessId): string | undefined {
     const last = this.#stints.get(process)?.last;
-    if (last === undefined) return this.previous?.openCallOf(process);
+    if (last === undefined) return this.#previous?.openCallOf(process);
     return this.operations === undefined && this.columns.isInvoke(last) ? this.eventAt(last).f : undefined;
   }
 
@@ -140,20 +142,22 @@ export class Part implements Collector {
 
   /** The stint to which the next event belongs. */
   #stintOf(process: ProcessId, client: ProcessId): Stint {
-    let stint = this.#stints.get(process);
-    if (stint === undefined) {
-      const isClient = typeof client === 'number';
-      stint = { id: this.columns.stints++, part: this, client, isClient, first: this.to, last: this.to };
-      this.#stints.set(process, stint);
-      this.stints.push(stint);
-    }
+    const stint = this.#stints.get(process) ?? this.#newStint(process, client);
     stint.last = this.to;
+    return stint;
+  }
+
+  #newStint(process: ProcessId, client: ProcessId): Stint {
+    const isClient = typeof client === 'number';
+    const stint = { id: this.columns.stints++, part: this, client, isClient, first: this.to, last: this.to };
+    this.#stints.set(process, stint);
+    this.stints.push(stint);
     return stint;
   }
 
   #namelessActor(event: ForeignEvent): number {
     const isInvoke = event.type === 'invoke';
-    if (!isInvoke && !this.hasInvocations) return ~this.columns.strays++;
+    if (!isInvoke && !this.hasInvocations && this.#openStrays.size === 0) return ~this.columns.strays++;
     return this.#strayActor(this.#nameless.processOf(event), isInvoke);
   }
 

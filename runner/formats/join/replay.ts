@@ -21,6 +21,7 @@ export class Replay {
   readonly #options: Omit<ImportOptions, 'source'> & { source: string };
   readonly #assembler: Assembler;
   readonly #progress: { events: number; readonly order: EventOrder };
+  readonly #hasInvocations: boolean;
   readonly #invocations = new Invocations();
   /** The number of events that have been replayed. */
   #done = 0;
@@ -30,6 +31,7 @@ export class Replay {
   constructor(arrangement: Arrangement, options: Pick<ImportOptions, 'keyed' | 'isOperation'>, scanning?: Scanning) {
     this.#arrangement = arrangement;
     this.#scanning = scanning;
+    this.#hasInvocations = arrangement.parts.some((part) => part.hasInvocations);
     this.#options = { ...options, source: '', onStamp: () => undefined };
     this.#progress = { events: 0, order: new EventOrder(this.#options) };
     this.#assembler = new Assembler(this.#options, { progress: this.#progress, builder: scanning?.builder });
@@ -72,7 +74,7 @@ export class Replay {
     return event === undefined ? undefined : { part: parts[partOf[event] as number] as Part, event };
   }
 
-  /** Returns the event instead if it needs the full reader. */
+  /** Returns the event instead, as a new object, if it needs the full reader. */
   #replayScanned(part: Part, event: number, process: ProcessId, time: number): MarkedEvent | undefined {
     const { columns } = part;
     const content = columns.content[event] as number;
@@ -90,12 +92,12 @@ export class Replay {
   #assemble(read: MarkedEvent, part: Part, n: number, process: ProcessId, time: number, take: (op: ReadOp) => void) {
     const { order, columns } = this.#arrangement;
     const event = order[n] as number;
-    const isStray = columns.isStray(event) || ((columns.actor[event] as number) < 0 && !part.hasInvocations);
+    const isStray = columns.isStray(event) || ((columns.actor[event] as number) < 0 && !this.#hasInvocations);
     const isOwnPlace = part.operations !== undefined && part.lineOfCall === undefined;
     const place = isOwnPlace ? read.place : { line: part.lineOf(event) };
     this.#options.source = part.name;
     this.#progress.events = n;
-    const op = this.#assembler.add({ ...read, process, time, place, isStray: isStray || undefined });
+    const op = this.#assembler.add(Object.assign(read, { process, time, place, isStray: isStray || undefined }));
     const { routed, readOnly, pauseMs } = read;
     const isMarked = routed !== undefined || readOnly !== undefined || pauseMs !== undefined;
     const ops = this.#invocations.of(isMarked ? { ...op, ...defined({ routed, readOnly, pauseMs }) } : op);

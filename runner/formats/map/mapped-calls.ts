@@ -50,7 +50,8 @@ export class MappedCalls {
     if (process !== undefined && !isProcess(process)) return false;
 
     const at = SLOTS * (this.#size % PAGE_CALLS);
-    if (at === 0) this.#pages.push(Array<unknown>(SLOTS * PAGE_CALLS));
+    // The first page grows, because it may belong to one of many short files.
+    if (at === 0) this.#pages.push(this.#size === 0 ? [] : Array<unknown>(SLOTS * PAGE_CALLS));
     const page = this.#pages[this.#pages.length - 1] as unknown[];
     page[at + SLOT.form] = form;
     page[at + SLOT.output] = number;
