@@ -56,7 +56,7 @@ class Instants {
   readonly #byEnd: Int32Array;
   readonly #ties: Ties;
   /** By client, 1 if its calls overlap even where their times differ. They have no order then. */
-  readonly #isParallel: Uint8Array;
+  #parallel: Uint8Array | undefined;
   /** By client, when it last ended an earlier call, and when it last made one and two that took no time. */
   readonly #endedAt: Float64Array;
   readonly #briefAt: Float64Array;
@@ -67,7 +67,6 @@ class Instants {
     this.#byStart = byStart;
     this.#byEnd = byEnd;
     this.#ties = ties;
-    this.#isParallel = parallelClients(calls, byStart);
     this.#endedAt = new Float64Array(calls.clients).fill(NaN);
     this.#briefAt = this.#endedAt.slice();
     this.#twiceAt = this.#endedAt.slice();
@@ -104,12 +103,12 @@ class Instants {
 
   #noteEnd(row: number, time: number): void {
     const client = this.#calls.client[row] as number;
-    if (client < 0 || this.#isParallel[client] === 1) return;
+    if (client < 0) return;
     if (this.#calls.start[row] !== time) {
       this.#endedAt[client] = time;
       return;
     }
-    if (this.#briefAt[client] === time) {
+    if (this.#briefAt[client] === time && this.#isSequential(client)) {
       this.#ties.addSimultaneous(this.#twiceAt[client] === time ? 1 : 2);
       this.#twiceAt[client] = time;
     }
@@ -120,7 +119,13 @@ class Instants {
   #stageOf(row: number, time: number): number {
     const client = this.#calls.client[row] as number;
     if (client < 0) return 0;
-    return Number(this.#endedAt[client] === time) + Number(this.#briefAt[client] === time && this.#isLonger(row, time));
+    const followsBrief = this.#briefAt[client] === time && this.#isLonger(row, time);
+    const stage = Number(this.#endedAt[client] === time) + Number(followsBrief);
+    return stage > 0 && this.#isSequential(client) ? stage : 0;
+  }
+
+  #isSequential(client: number): boolean {
+    return (this.#parallel ??= parallelClients(this.#calls, this.#byStart))[client] === 0;
   }
 
   #isLonger(row: number, time: number): boolean {
