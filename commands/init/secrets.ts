@@ -125,7 +125,7 @@ class JobNeeds {
   }
 
   #addVariables({ variables, envFiles: [dotenv, ...otherEnvFiles], isDotenvAnEnvFile }: Inputs): void {
-    const localValues = envFileValues(dotenv?.path ?? '');
+    const localValues = withoutReminders(envFileValues(dotenv?.path ?? ''));
     const jobHasDotenv = dotenv !== undefined && (isDotenvAnEnvFile || this.#stateOf(dotenv.path) === 'tracked');
     const isDotenvMissing = bytesOf(dotenv?.path) === undefined;
     const comesWithDotenv = (name: string): boolean => {
@@ -151,6 +151,11 @@ class JobNeeds {
   #warnOf(path: string, why: string): void {
     this.#warnings.add(`the job will not have ${shown(path)}: ${why}`);
   }
+}
+
+/** Compose takes the comment in `PASSWORD= # fill in` for the value, but its author has left a blank. */
+function withoutReminders(values: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  return new Map(values.entries().map(([name, value]) => [name, value.startsWith('# ') ? '' : value]));
 }
 
 /** Whether the job must give a variable a value. `local` is its value in the user's `.env`. */
