@@ -90,7 +90,7 @@ describe('events whose order contradicts their indices or times', () => {
     const dates = [
       '2026-01-31T12:00:01Z',
       '2026-01-31T12:00:09.5Z',
-      '2026-01-31 12:00:02',
+      '2026-01-31 12:00:02Z',
       '2026-01-31T13:00:03+01:00',
     ];
     const [, json, edn] = placed(written.map((event, i) => [...event, undefined, dates[i]]));
