@@ -1,9 +1,12 @@
 /** Keeps a user's model from rounding large integers. */
 import { FaultlineError } from '../../src/index.js';
-import { isBigintError, isLargeDouble, LargeIntegers, mapLeaves, USE_BIGINT } from '../../src/internal.js';
+import { ExactNumber, isBigintError, isLargeDouble, LargeIntegers, mapLeaves, USE_BIGINT } from '../../src/internal.js';
 import type { ModelOp } from '../linearizable/model.js';
 import { findIn } from './structure.js';
 
+type Fields = Readonly<Record<string, unknown>>;
+
+const FEW = 8;
 /** The key of a state that holds a large double most likely has this. */
 const LONG_NUMBER = /\d{16}|\de\+/;
 
@@ -31,7 +34,17 @@ export class ExactInputs {
   }
 }
 
+/** Whether a glance shows that a value has no large integer. For a few fields, that is cheaper than remembering it. */
 function isSmall(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return isSmallLeaf(value);
+  if (Array.isArray(value)) return value.length <= FEW && value.every(isSmallLeaf);
+  if (value instanceof ExactNumber) return false;
+  let count = 0;
+  for (const name in value) if (++count > FEW || !isSmallLeaf((value as Fields)[name])) return false;
+  return true;
+}
+
+function isSmallLeaf(value: unknown): boolean {
   return typeof value === 'object' ? value === null : !isLargeDouble(value);
 }
 

@@ -29,7 +29,7 @@ function haveSameItems(a: readonly unknown[], b: readonly unknown[]): boolean {
 
 /** A field that is undefined counts as absent. */
 function isPartOf(a: Fields, b: Fields): boolean {
-  for (const name of Object.keys(a)) {
+  for (const name in a) {
     if (a[name] === undefined) continue;
     if (b[name] === undefined || !isSameValue(a[name], b[name]) || !Object.hasOwn(b, name)) return false;
   }
@@ -38,6 +38,6 @@ function isPartOf(a: Fields, b: Fields): boolean {
 
 function sizeOf(fields: Fields): number {
   let size = 0;
-  for (const name of Object.keys(fields)) if (fields[name] !== undefined) size++;
+  for (const name in fields) if (fields[name] !== undefined) size++;
   return size;
 }
