@@ -18,6 +18,8 @@ export interface Model<S> extends SequentialModel<S> {
   readonly isOwn?: true;
   /** Whether different states may have the same key. See StateIds. */
   readonly keyIsHash?: boolean;
+  /** Is called for each new state, and throws if it cannot be used. */
+  readonly assertState?: (state: unknown, key: string) => void;
   /** Limits the sets of states, if the model may allow several next states. */
   readonly breadth?: Breadth;
   /** The reasons that the model gives for refusing an operation in a state. */

@@ -1,7 +1,7 @@
 import { isSameStructure, structureOf } from '../own-model/structure.js';
 import type { AnyModel } from './model.js';
 
-type Keyed = Pick<AnyModel, 'key' | 'keyIsHash'>;
+type Keyed = Pick<AnyModel, 'key' | 'keyIsHash' | 'assertState'>;
 
 /** Numbers a model's states, so that two get the same number only if they are equal. */
 export class StateIds {
@@ -36,6 +36,7 @@ export class StateIds {
     this.lastKey = key;
     const known = this.#ids.get(key);
     if (known !== undefined) return known;
+    this.#model.assertState?.(state, key);
     this.#ids.set(key, this.states.length);
     return this.states.push(state) - 1;
   }

@@ -10,7 +10,7 @@ import { assertExact, assertExactState, ExactInputs, explainedError } from './ex
 import { Breadth, Several } from './several.js';
 import { answersOf, withStep } from './watch.js';
 
-type Sets = Pick<AnyModel, 'key' | 'keyIsHash'> & { readonly breadth: Breadth };
+type Sets = Pick<AnyModel, 'key' | 'keyIsHash' | 'assertState'> & { readonly breadth: Breadth };
 
 const STATES_SHOWN = 8;
 
@@ -21,15 +21,17 @@ export function searchable(written: AnyModel, used = written): AnyModel {
   const { name } = used;
   const inputs = new ExactInputs();
   const keyIsHash = !hasExactKey(written) && !builtIns.some((other) => other.key === written.key);
-  const sets = { key, keyIsHash, breadth: new Breadth() };
+  const sets = { key, keyIsHash, assertState, breadth: new Breadth() };
 
   function key(state: unknown): string {
     if (state instanceof Several) return state.key;
     // A model that was not made by defineModel may return a number.
     const given: unknown = used.key(state);
-    const text = typeof given === 'string' ? given : String(given);
-    assertExactState(name, state, text);
-    return text;
+    return typeof given === 'string' ? given : String(given);
+  }
+
+  function assertState(state: unknown, text: string): void {
+    if (!(state instanceof Several)) assertExactState(name, state, text);
   }
 
   function ask(state: unknown, given: ModelOp): unknown {
