@@ -120,6 +120,12 @@ export class Decider {
     }
   }
 
+  /** The order that was found, after a valid verdict. */
+  order(): readonly Placed[] {
+    const { kinds, states } = this.#context;
+    return orderOf(this.#search.path(), this.#line, kinds, states, this.#classified.kind);
+  }
+
   #progress(): Pick<Decision, 'visited' | 'completions' | 'ordered'> {
     return { visited: this.#search.visited, completions: this.#line.returns.length, ordered: this.#search.deepest };
   }

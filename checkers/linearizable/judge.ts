@@ -317,10 +317,16 @@ export class Judge {
     if (judged !== undefined) return judged;
     const decider = (inquiry.decider ??= new Decider(withoutUnseen(object, this.#model), this.#context));
     const limits = { ...atMost(budget, turn.ms), memoryBytes: budget.memoryBytes - heldBytes };
-    const onInvalid = (): void => void (this.proved = unexplained(base));
-    const decision = decider.run(limits, this.#explains ? { budget, onInvalid } : undefined);
+    const { review } = this.#model;
+    const proves = (): void => void (this.proved = unexplained(base));
+    // A review needs the point at which the search is stuck, and nothing is proved before it.
+    const explaining = review === undefined ? { budget, onInvalid: proves } : { budget };
+    const decision = decider.run(limits, this.#explains || review !== undefined ? explaining : undefined);
     const found = { ...base, visited: decision.visited };
-    if (decision.valid === true) return { finding: { ...found, valid: true } };
+    if (decision.valid === true) {
+      review?.order(decider, this.#context);
+      return { finding: { ...found, valid: true } };
+    }
     if (decision.valid === 'unknown') {
       return {
         finding: { ...found, valid: 'unknown', prefix: { completions: decision.ordered, of: decision.completions } },
@@ -328,7 +334,9 @@ export class Judge {
       };
     }
     const { stuck, completions } = decision;
-    if (stuck === undefined) return { finding: { ...found, valid: false } };
+    if (stuck !== undefined) review?.violation(stuck, decider.history, this.#context, budget);
+    if (stuck === undefined || !this.#explains) return { finding: { ...found, valid: false } };
+    proves();
     return this.#stuck(decider.history, found, { stuck, completions });
   }
 

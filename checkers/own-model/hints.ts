@@ -1,22 +1,19 @@
 /**
  * Keeps a wrong hint of a user's model from changing a verdict. Each step of the search is compared with the hints. A
- * hint can also keep the search from taking the step that would contradict it, so a short search without hints follows.
+ * hint can also keep the search from taking the step that would contradict it, so `step` reviews each verdict.
  */
-import type { CheckResult, OpTable } from '../../src/index.js';
-import type { AnyModel, ModelOp } from '../linearizable/model.js';
+import type { CheckResult } from '../../src/index.js';
+import type { AnyModel, ModelOp, Review } from '../linearizable/model.js';
 import { isSameState } from '../linearizable/state-ids.js';
-import { CHECK_EVERY, workClock } from '../shared/budget.js';
+import { replays, retrial, withoutHints, HINTS, type Hint } from './retrial.js';
 import { Several } from './several.js';
-import { invalidParts, type Check, type Task } from './task.js';
+import type { Check, Task } from './task.js';
 import { attempt, THROWN } from './watch.js';
 
-type Hint = 'observes' | 'overwrites' | 'leadsTo';
-
-const HINTS: readonly Hint[] = ['observes', 'overwrites', 'leadsTo'];
-/** A search without hints visits this many configurations, and a few more for each operation. */
-const CONFIGURATIONS = { least: 8192, perOperation: 2 };
-/** The longest valid history that is searched again. */
-const MAX_VALID = 50;
+/** The violations of this many keys are reviewed. */
+const MAX_KEYS = 3;
+const SOME_HINT = 'a hint of the model is wrong, so none was used';
+const UNCONFIRMED = 'the proof relies on the hints of the model, because a search without them was too hard';
 
 /** Ends a check whose hints do not hold. */
 class Contradiction extends Error {
@@ -33,13 +30,13 @@ class Contradiction extends Error {
 export function withSoundHints(task: Task, check: Check): CheckResult {
   const { model } = task;
   if (model.isOwn !== true || HINTS.every((hint) => model[hint] === undefined)) return check(task);
+  const review = new HintReview();
   try {
-    const result = check({ ...task, model: { ...model, step: comparingStep(model, task.options.initial) } });
-    confirm(result, task, check);
-    return result;
+    const result = check({ ...task, model: { ...model, step: comparingStep(model, task.options.initial), review } });
+    return result.valid === false && review.isInDoubt ? withRemark(result, UNCONFIRMED) : result;
   } catch (error) {
     if (!(error instanceof Contradiction)) throw error;
-    const result = withSoundHints({ ...task, model: without(model, error.hints) }, check);
+    const result = withSoundHints({ ...task, model: withoutHints(model, error.hints) }, check);
     return error.remark === undefined ? result : withRemark(result, error.remark);
   }
 }
@@ -68,25 +65,28 @@ function wrongFor(hint: Hint, { f }: ModelOp): string {
   return `the hint ${hint} is wrong for ${f}, and was not used`;
 }
 
-/** Throws a Contradiction if a short search without hints comes to the opposite verdict. */
-function confirm(result: CheckResult, { table, model, options }: Task, check: Check): void {
-  for (const part of partsToConfirm(result, table, model)) {
-    const timeLimitMs = (CONFIGURATIONS.least + CONFIGURATIONS.perOperation * part.size) / CHECK_EVERY;
-    const brief = { ...options, timeLimitMs, explain: false };
-    const { valid } = check({ table: part, model: without(model, HINTS), options: brief, clock: workClock() });
-    if (valid !== 'unknown' && valid !== result.valid)
-      throw new Contradiction(HINTS, 'a hint of the model is wrong, so none was used');
+/** Throws a Contradiction if `step` alone disagrees with a verdict. */
+class HintReview implements Review {
+  readonly #outcomes: ReturnType<typeof retrial>[] = [];
+
+  /** Whether violations were found, but none could be proved without hints. */
+  get isInDoubt(): boolean {
+    return this.#outcomes.length > 0 && !this.#outcomes.includes('proved');
   }
-}
 
-function partsToConfirm(result: CheckResult, table: OpTable, model: AnyModel): readonly OpTable[] {
-  if (result.valid === false) return invalidParts(result, table);
-  // Only `overwrites` lets an operation pass without a step.
-  return result.valid === true && model.overwrites !== undefined && table.size <= MAX_VALID ? [table] : [];
-}
+  readonly order: Review['order'] = (decider, context) => {
+    // Only `overwrites` lets an operation pass without a step.
+    if (context.model.overwrites !== undefined && !replays(decider.order(), decider.history, context))
+      throw new Contradiction(HINTS, SOME_HINT);
+  };
 
-function without(model: AnyModel, hints: readonly Hint[]): AnyModel {
-  return { ...model, ...Object.fromEntries(hints.map((hint) => [hint, undefined])) };
+  readonly violation: Review['violation'] = (stuck, history, context, budget) => {
+    // A violation that was found with too few states is looked for again anyway. See withEnoughBreadth.
+    if (this.#outcomes.length === MAX_KEYS || context.model.breadth?.isCut === true) return;
+    const outcome = retrial(stuck, history, context, budget);
+    if (outcome === 'overturned') throw new Contradiction(HINTS, SOME_HINT);
+    this.#outcomes.push(outcome);
+  };
 }
 
 /** Adds a clause to what is said about a verdict. */
