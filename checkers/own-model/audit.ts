@@ -3,7 +3,7 @@
  * Some values are also ambiguous: a result that is undefined, and a next state that is false, null or a wrapper. If the
  * model seems to mean something else by them, the history is checked again with that meaning, and both must agree.
  */
-import { isUsageError, type CheckResult } from '../../src/index.js';
+import { FaultlineError, isUsageError, type CheckResult } from '../../src/index.js';
 import { OutOfTime } from '../../src/internal.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { builtInName } from '../meaning/index.js';
@@ -91,7 +91,9 @@ function neverRefused({ name }: AnyModel, wrapper: Loophole | undefined): CheckR
 function auditOfCrash(error: unknown, watch: Watch): Audit {
   if (error instanceof OutOfTime) throw error;
   const wrapper = wrapperOf(watch);
-  if (wrapper?.isCertain === true) return withheld(wrapper, AMBIGUOUS);
+  // The advice to define a key for such a state would lead the user astray.
+  const isNotData = error instanceof FaultlineError && error.code === 'model-state';
+  if (wrapper !== undefined && (wrapper.isCertain || isNotData)) return withheld(wrapper, AMBIGUOUS);
   const loophole = isUsageError(error) ? undefined : refusalLoophole(watch);
   if (loophole === undefined) throw error;
   return { loophole, settle: (strict) => (strict.valid === true ? strict : unlessUnknown(strict, loophole)) };

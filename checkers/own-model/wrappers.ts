@@ -1,4 +1,4 @@
-/** Notices a `step` that wraps its verdict as other checkers expect it: a list of next states, or `{ ok, state }`. */
+/** Notices a `step` that wraps its verdict, as in a list, a set or a generator of next states, or `{ ok, state }`. */
 import { anyOf, isRecord } from '../../src/index.js';
 import { isMarked } from '../../src/internal.js';
 import type { ModelOp } from '../linearizable/model.js';
@@ -14,7 +14,7 @@ export const HOW_TO_STEP =
 
 /** The other reading of a model that leads from its initial state to something of another shape. */
 export interface Wrapper extends Loophole {
-  /** Whether the result of an operation decides if the wrapper is empty. A real state would not behave like that. */
+  /** Whether it cannot be a state, because of its type or because an operation's result decides if it is empty. */
   readonly isCertain: boolean;
 }
 
@@ -30,28 +30,46 @@ export function wrapperOf(watch: Watch): Wrapper | undefined {
   const found = calls.map(wrappersFor);
   const [first] = found.flat();
   if (first === undefined) return undefined;
-  const shape = Array.isArray(first) ? 'a list' : `{ ${Object.keys(first).join(', ')} }`;
+  const isSometimesEmpty = (nexts: readonly object[]): boolean =>
+    new Set(nexts.map((next) => isRefusal(unwrapped(next, initial)))).size > 1;
   return {
-    isCertain: found.some((nexts) => new Set(nexts.map((next) => isRefusal(unwrapped(next, initial)))).size > 1),
+    isCertain: nonStateOf(first) !== undefined || found.some(isSometimesEmpty),
     step: (state, op) => {
       const next = attempt(() => model.step(state, op));
       if (next === THROWN) return undefined;
       return wraps(next, initial) ? unwrapped(next, initial) : next;
     },
-    cause: `the function step of the model ${model.name} returned ${shape}, which counts as the next state`,
+    cause: `the function step of the model ${model.name} returned ${shapeOf(first)}, which counts as the next state`,
     advice: HOW_TO_STEP,
   };
+}
+
+function shapeOf(wrapper: object): string {
+  if (Array.isArray(wrapper)) return 'a list';
+  if (wrapper instanceof Set) return 'a Set';
+  return nonStateOf(wrapper) ?? `{ ${Object.keys(wrapper).join(', ')} }`;
+}
+
+/** Names a value that is never meant as a state. */
+function nonStateOf(next: unknown): string | undefined {
+  if (next instanceof Iterator) return 'an iterator';
+  if (next instanceof Promise) return 'a promise';
+  return next instanceof Error ? 'an error' : undefined;
 }
 
 /** Whether a value has another shape than a state, and holds states or nothing. */
 function wraps(next: unknown, like: unknown): next is object {
   if (isMarked(next)) return false;
+  if (nonStateOf(next) !== undefined) return true;
+  if (next instanceof Set) return !(like instanceof Set) && [...next].every((state) => isLike(state, like));
   if (isRecord(next)) return stateFieldOf(next, like) !== undefined;
   if (!Array.isArray(next)) return false;
   return !Array.isArray(like) && (isPair(next, like) || next.every((state) => isLike(state, like)));
 }
 
 function unwrapped(next: object, like: unknown): unknown {
+  if (next instanceof Set || next instanceof Iterator) return anyOf(next as Iterable<unknown>);
+  if (nonStateOf(next) !== undefined) return undefined;
   if (!Array.isArray(next)) {
     const fields = next as Fields;
     const { [stateFieldOf(fields, like) as string]: state, ...flags } = fields;

@@ -4,6 +4,11 @@ import { ExactNumber, isNumber, wholeNumber } from './exact-number.js';
 /** A larger double is no identifier or amount, but a bound such as Number.MAX_VALUE. */
 const LARGEST = 2 ** 256;
 
+/** The first `PROBES` conversions are examined, and then one in every `SAMPLE`. */
+const PROBES = 2000;
+const SAMPLE = 61;
+const ROUNDING_CALL = /^\s*at (?:\w+\.|new )?(Number|parseInt|parseFloat) \(<anonymous>\)/m;
+
 /** Operators see a bigint. So comparisons and `BigInt(value)` are exact, and arithmetic with a double throws. */
 class LargeInteger extends ExactNumber {
   [Symbol.toPrimitive](hint: string): string | bigint {
@@ -11,15 +16,44 @@ class LargeInteger extends ExactNumber {
   }
 }
 
+/** Counts the conversions since a check met its first large integer. */
+let conversions = 0;
+
+/** Also refuses to be rounded by `Number`, `parseInt` and `parseFloat`. */
+class StrictInteger extends LargeInteger {
+  override [Symbol.toPrimitive](hint: string): string | bigint {
+    if (++conversions <= PROBES || conversions % SAMPLE === 0) refuseRounding(this);
+    return super[Symbol.toPrimitive](hint);
+  }
+}
+
+/** `Number(value)` asks for the same primitive as `BigInt(value)`, so only the stack shows which of them is calling. */
+function refuseRounding(value: StrictInteger): void {
+  const { stackTraceLimit } = Error;
+  const trace = { stack: '' };
+  Error.stackTraceLimit = 1;
+  Error.captureStackTrace(trace, Reflect.get(value, Symbol.toPrimitive));
+  Error.stackTraceLimit = stackTraceLimit;
+  const caller = ROUNDING_CALL.exec(trace.stack)?.[1];
+  if (caller !== undefined) throw new TypeError(`${caller}() may round ${value.text}, which needs a BigInt`);
+}
+
 /** Keeps one object for each value, so that `===`, `includes` and `Set` work as they do for numbers. */
 export class LargeIntegers {
   readonly #known = new Map<string, LargeInteger>();
+  readonly #Integer: typeof LargeInteger;
+
+  /** With `mayRound`, an explicit conversion such as `Number(value)` is allowed. */
+  constructor({ mayRound = false } = {}) {
+    this.#Integer = mayRound ? LargeInteger : StrictInteger;
+  }
 
   /** Returns the object for a large integer, and any other value unchanged. */
   readonly of = (value: unknown): unknown => {
     if (!isNumber(value) || (typeof value === 'number' && !isLargeDouble(value))) return value;
     const text = wholeNumber(value)?.toString();
-    return text === undefined ? value : this.#known.getOrInsertComputed(text, () => new LargeInteger(text));
+    if (this.#known.size === 0) conversions = 0;
+    return text === undefined ? value : this.#known.getOrInsertComputed(text, () => new this.#Integer(text));
   };
 }
 
@@ -35,4 +69,4 @@ export function isBigintError(error: unknown): error is TypeError {
 
 /** What to do about such an error. */
 export const USE_BIGINT =
-  'A number would round integers beyond 2^53. Calculate with BigInt throughout, as in BigInt(sum) + BigInt(amount).';
+  'A number may round integers beyond 2^53. Calculate with BigInt throughout, as in BigInt(sum) + BigInt(amount).';
