@@ -29,6 +29,12 @@ import { simplestFinding } from './unique-finding.js';
 import { UniqueChecker } from './unique.js';
 import { Zones } from './zones.js';
 
+/** Examines what the search of an object has found, and throws if that does not hold. */
+export interface Review {
+  order(decider: Decider, context: Context): void;
+  violation(stuck: Stuck, history: ObjectHistory, context: Context, budget: Budget): void;
+}
+
 /** Options for a check. */
 export interface CheckOptions extends Limits {
   /** The initial state of each object. Defaults to the model's initial state. */
@@ -50,6 +56,8 @@ export interface CheckOptions extends Limits {
   readonly results?: Results;
   /** Set for the history of a run, whose changes may return anything. */
   readonly isRun?: boolean;
+  /** Set if the model has hints that may be wrong. */
+  readonly review?: Review;
 }
 
 /** The result for one key, as stored in results.json. */
@@ -119,6 +127,7 @@ export class Judge {
   readonly #draws: boolean;
   readonly #hasDetails: boolean;
   readonly #searchesOnly: boolean;
+  readonly #review: Review | undefined;
   #shrunk = 0;
   /** Whether the violation of a searched key has been narrowed. */
   #hasNarrowed = false;
@@ -131,6 +140,7 @@ export class Judge {
     this.#draws = draw;
     this.#explains = explain;
     this.#searchesOnly = algorithm === 'search';
+    this.#review = options.review;
     this.#model = model;
     this.#budget = budget;
     this.#context = contextOf(model, initial, table.values);
@@ -317,7 +327,7 @@ export class Judge {
     if (judged !== undefined) return judged;
     const decider = (inquiry.decider ??= new Decider(withoutUnseen(object, this.#model), this.#context));
     const limits = { ...atMost(budget, turn.ms), memoryBytes: budget.memoryBytes - heldBytes };
-    const { review } = this.#model;
+    const review = this.#review;
     const proves = (): void => void (this.proved = unexplained(base));
     // A review needs the point at which the search is stuck, and nothing is proved before it.
     const explaining = review === undefined ? { budget, onInvalid: proves } : { budget };

@@ -2,7 +2,6 @@ import type { AnomalyEdge, ModelOp, SequentialModel } from '../../src/index.js';
 import type { Breadth } from '../own-model/several.js';
 import type { Budget } from '../shared/budget.js';
 import type { Bearing } from './bearing.js';
-import type { Context, Decider, Stuck } from './decide.js';
 import type { ObjectHistory, Quick } from './object-history.js';
 
 export type { ModelOp };
@@ -13,18 +12,10 @@ export type { ModelOp };
  */
 export type RegisterRole = 'read' | 'write' | 'cas';
 
-/** Examines what the search of an object has found, and throws if that does not hold. */
-export interface Review {
-  order(decider: Decider, context: Context): void;
-  violation(stuck: Stuck, history: ObjectHistory, context: Context, budget: Budget): void;
-}
-
 /** A model, extended with the optimization hooks that built-in models provide. */
 export interface Model<S> extends SequentialModel<S> {
   /** Set for a user's model, whose hints may be wrong and whose results may mean anything. */
   readonly isOwn?: true;
-  /** Set if the model has hints that may be wrong. */
-  readonly review?: Review;
   /** Whether different states may have the same key. See StateIds. */
   readonly keyIsHash?: boolean;
   /** Is called for each new state, and throws if it cannot be used. */

@@ -3,7 +3,8 @@
  * hint can also keep the search from taking the step that would contradict it, so `step` reviews each verdict.
  */
 import type { CheckResult } from '../../src/index.js';
-import type { AnyModel, ModelOp, Review } from '../linearizable/model.js';
+import type { Review } from '../linearizable/judge.js';
+import type { AnyModel, ModelOp } from '../linearizable/model.js';
 import { isSameState } from '../linearizable/state-ids.js';
 import { replays, retrial, withoutHints, HINTS, type Hint } from './retrial.js';
 import { Several } from './several.js';
@@ -32,7 +33,8 @@ export function withSoundHints(task: Task, check: Check): CheckResult {
   if (model.isOwn !== true || HINTS.every((hint) => model[hint] === undefined)) return check(task);
   const review = new HintReview();
   try {
-    const result = check({ ...task, model: { ...model, step: comparingStep(model, task.options.initial), review } });
+    const step = comparingStep(model, task.options.initial);
+    const result = check({ ...task, model: { ...model, step }, options: { ...task.options, review } });
     return result.valid === false && review.isInDoubt ? withRemark(result, UNCONFIRMED) : result;
   } catch (error) {
     if (!(error instanceof Contradiction)) throw error;
