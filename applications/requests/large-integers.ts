@@ -5,7 +5,7 @@ import { LargeIntegers } from '../../src/history/large-integer.js';
 
 const LONG_NUMBER = /\d[\d.]{15}/;
 
-const integers = new LargeIntegers({ mayRound: true });
+const integers = new LargeIntegers();
 
 /** Returns a number as the test file gets it. Fractions are rounded to doubles, as JSON.parse does. */
 export function asTestsSeeIt(number: number | ExactNumber): unknown {

@@ -25,11 +25,11 @@ export class StateIds {
     const id = this.#idByKey(key, state);
     const first = this.states[id];
     if (!this.#isHash || first === state) return id;
-    if (!this.#hasCollided && isSameStructure(first, state, key)) return id;
+    if (!this.#hasCollided && isSameStructure(first, state)) return id;
     // A key that loses contents may lose their order too, and may be the same for all states.
     this.#hasCollided = true;
-    const structure = structureOf(state, key);
-    return structure === structureOf(first, key) ? id : this.#idByKey(`${key}\0${structure}`, state);
+    const structure = structureOf(state);
+    return structure === structureOf(first) ? id : this.#idByKey(`${key}\0${structure}`, state);
   }
 
   #idByKey(key: string, state: unknown): number {
@@ -44,6 +44,5 @@ export class StateIds {
 
 export function isSameState(model: Keyed, a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  const key = model.key(a);
-  return key === model.key(b) && (model.keyIsHash !== true || isSameStructure(a, b, key));
+  return model.key(a) === model.key(b) && (model.keyIsHash !== true || isSameStructure(a, b));
 }

@@ -54,7 +54,7 @@ function modifiesCopies<O extends Input>(transition: Transition<O, unknown>, sta
 }
 
 function requireUnchanged<O extends Input>(model: AnyModel, transition: Transition<O, unknown>, state: unknown, op: O) {
-  const textOf = (): string => model.key(state) + structureOf(state, '');
+  const textOf = (): string => model.key(state) + structureOf(state);
   const before = textOf();
   attempt(() => transition(state, op));
   if (textOf() !== before) throw impure(model, op.f);

@@ -20,7 +20,7 @@ const sources = new WeakMap<object, { readonly hasPrivate: boolean; readonly isW
 const privateFields = new WeakMap<object, readonly unknown[]>();
 
 /** The order of a map or a set does not count here, because it is in the key of a model that depends on it. */
-export function isSameStructure(a: unknown, b: unknown, _key?: string): boolean {
+export function isSameStructure(a: unknown, b: unknown): boolean {
   return a === b || areSame(a, b, []);
 }
 
@@ -107,7 +107,7 @@ function isPlain(value: object): boolean {
 }
 
 /** Writes out all that can be read of a state, including the order of maps and sets, which a poor key may have lost. */
-export function structureOf(state: unknown, _key?: string, above: readonly object[] = []): string {
+export function structureOf(state: unknown, above: readonly object[] = []): string {
   if (typeof state === 'string') return JSON.stringify(state);
   if (typeof state === 'function') return identityOf(state);
   if (typeof state !== 'object' || state === null || state instanceof ExactNumber) return String(state);
@@ -115,7 +115,7 @@ export function structureOf(state: unknown, _key?: string, above: readonly objec
   if (above.includes(state)) return `^${above.indexOf(state)}`;
   if (above.length === MAX_DEPTH) return identityOf(state);
   const path = [...above, state];
-  const textOf = (part: unknown): string => structureOf(part, undefined, path);
+  const textOf = (part: unknown): string => structureOf(part, path);
   if (Array.isArray(state)) return `[${state.map(textOf).join(',')}]`;
   const fields = namesOf(state).map((name) => `${JSON.stringify(String(name))}:${textOf((state as Fields)[name])}`);
   if (isPlain(state)) return `{${fields.join(',')}}`;

@@ -9,26 +9,22 @@ const PROBES = 2000;
 const SAMPLE = 61;
 const ROUNDING_CALL = /^\s*at (?:\w+\.|new )?(Number|parseInt|parseFloat) \(<anonymous>\)/m;
 
-/** Operators see a bigint. So comparisons and `BigInt(value)` are exact, and arithmetic with a double throws. */
+/** Counts the conversions since a check met its first large integer. */
+let conversions = 0;
+
+/**
+ * Operators see a bigint. So comparisons and `BigInt(value)` are exact, and arithmetic with a double throws. So do
+ * `Number`, `parseInt` and `parseFloat`.
+ */
 class LargeInteger extends ExactNumber {
   [Symbol.toPrimitive](hint: string): string | bigint {
+    if (++conversions <= PROBES || conversions % SAMPLE === 0) refuseRounding(this);
     return hint === 'string' ? this.text : BigInt(this.text);
   }
 }
 
-/** Counts the conversions since a check met its first large integer. */
-let conversions = 0;
-
-/** Also refuses to be rounded by `Number`, `parseInt` and `parseFloat`. */
-class StrictInteger extends LargeInteger {
-  override [Symbol.toPrimitive](hint: string): string | bigint {
-    if (++conversions <= PROBES || conversions % SAMPLE === 0) refuseRounding(this);
-    return super[Symbol.toPrimitive](hint);
-  }
-}
-
 /** `Number(value)` asks for the same primitive as `BigInt(value)`, so only the stack shows which of them is calling. */
-function refuseRounding(value: StrictInteger): void {
+function refuseRounding(value: LargeInteger): void {
   const { stackTraceLimit } = Error;
   const trace = { stack: '' };
   Error.stackTraceLimit = 1;
@@ -41,19 +37,13 @@ function refuseRounding(value: StrictInteger): void {
 /** Keeps one object for each value, so that `===`, `includes` and `Set` work as they do for numbers. */
 export class LargeIntegers {
   readonly #known = new Map<string, LargeInteger>();
-  readonly #Integer: typeof LargeInteger;
-
-  /** With `mayRound`, an explicit conversion such as `Number(value)` is allowed. */
-  constructor({ mayRound = false } = {}) {
-    this.#Integer = mayRound ? LargeInteger : StrictInteger;
-  }
 
   /** Returns the object for a large integer, and any other value unchanged. */
   readonly of = (value: unknown): unknown => {
     if (!isNumber(value) || (typeof value === 'number' && !isLargeDouble(value))) return value;
     const text = wholeNumber(value)?.toString();
     if (this.#known.size === 0) conversions = 0;
-    return text === undefined ? value : this.#known.getOrInsertComputed(text, () => new this.#Integer(text));
+    return text === undefined ? value : this.#known.getOrInsertComputed(text, () => new LargeInteger(text));
   };
 }
 
