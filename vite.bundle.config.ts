@@ -121,7 +121,6 @@ const BUNDLED = [
   // Loading these from their own files would slow the start of a command or its report.
   '@exodus/bytes',
   'commander',
-  'csv-parse',
   'd3-array',
   'd3-node',
   'd3-scale',

@@ -5,11 +5,16 @@ export const MIN_COLUMNS = 3;
 /** A name has letters, and none of the punctuation of a log line. */
 const COLUMN_NAME = /^\s*"?[#\s]*[\p{L}_][^"={}:]*"?\s*$/u;
 
+/** What stands between two cells: the separator, and perhaps a space on either side. */
+export interface Dialect {
+  readonly separator: string;
+  readonly hasSpaceBefore: boolean;
+  readonly hasSpaceAfter: boolean;
+}
+
 /** The line that names the columns of a table. */
-export interface Header {
+export interface Header extends Dialect {
   readonly line: number;
-  /** What may stand between two cells, the longest first. */
-  readonly delimiters: readonly string[];
 }
 
 /** Finds the header at the beginning of a text. It must be the first line that has several fields. */
@@ -19,7 +24,7 @@ export function headerIn(text: string): Header | undefined {
     const separator = SEPARATORS.find((candidate) => cellsBy(candidate).length >= MIN_COLUMNS);
     if (separator === undefined) continue;
     if (!cellsBy(separator).every((cell) => COLUMN_NAME.test(cell))) return undefined;
-    return { line: i + 1, delimiters: delimitersIn(line, separator) };
+    return { line: i + 1, ...dialectOf(line, separator) };
   }
   return undefined;
 }
@@ -28,13 +33,15 @@ export function headerIn(text: string): Header | undefined {
 export function firstLineAsHeader(text: string): Header {
   const [line = ''] = text.split('\n', 1);
   const separator = SEPARATORS.find((candidate) => line.includes(candidate)) ?? ',';
-  return { line: 1, delimiters: delimitersIn(line, separator) };
+  return { line: 1, ...dialectOf(line, separator) };
 }
 
 /** A space belongs to the separator only if the header has one beside every separator, as in `a, b, c`. */
-function delimitersIn(header: string, separator: string): readonly string[] {
+function dialectOf(header: string, separator: string): Dialect {
   const names = header.split(separator);
-  const before = names.slice(0, -1).every((name) => name.endsWith(' ')) ? [' ', ''] : [''];
-  const after = names.slice(1).every((name) => name.startsWith(' ') || name.trim() === '') ? [' ', ''] : [''];
-  return before.flatMap((left) => after.map((right) => left + separator + right));
+  return {
+    separator,
+    hasSpaceBefore: names.slice(0, -1).every((name) => name.endsWith(' ')),
+    hasSpaceAfter: names.slice(1).every((name) => name.startsWith(' ') || name.trim() === ''),
+  };
 }

@@ -23,7 +23,7 @@ it('reads the same records wherever the chunks end', async () => {
   }
 });
 
-it('reads back what a writer of RFC 4180 wrote, before and after the first quote', async () => {
+it('reads back what a writer of RFC 4180 wrote', async () => {
   const cell = fc.string({ unit: fc.constantFrom('x', 'é', ' ', ',', 'y"', 'y\n'), maxLength: 2 });
   const rows = fc.array(fc.record({ a: fc.constant('1'), b: fc.constant('2'), c: cell, d: cell }));
   const written = (text: string): string => (/[",\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);

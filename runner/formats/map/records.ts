@@ -13,7 +13,8 @@ import { readLines, type Line } from '../lines.js';
 import { peeked } from '../plain-text.js';
 import type { ReadResult } from '../read-history.js';
 import type { ReadTimer } from '../read-timer.js';
-import { firstLineAsHeader, headerIn, type Header } from './csv-header.js';
+import { firstLineAsHeader, headerIn } from './csv-header.js';
+import { csvRecords } from './csv-records.js';
 import { JsonRecords } from './json-records.js';
 import { parseRecord } from './parse-record.js';
 import type { RecordBatches, SourceRecord } from './source-record.js';
@@ -88,7 +89,7 @@ function recordsIn(chunks: Chunks, format: RecordFormat, sample: string, options
     case 'json':
       return piecewise(chunks, new JsonRecords(name, isWrapped(sample)), name, timer);
     case 'csv':
-      return tableRecords(chunks, name, headerIn(sample) ?? firstLineAsHeader(sample));
+      return csvRecords(chunks, name, headerIn(sample) ?? firstLineAsHeader(sample), timer);
     case 'edn':
       return ednRecords(chunks, options);
     case 'jepsen-log':
@@ -98,12 +99,6 @@ function recordsIn(chunks: Chunks, format: RecordFormat, sample: string, options
     default:
       throw usageError(`--map does not apply to the format ${format}`, 'Remove --map or --format.');
   }
-}
-
-/** Loads the parser only for a file that needs it. */
-async function* tableRecords(chunks: Chunks, name: string, header: Header): RecordBatches {
-  const { csvRecords } = await import('./csv-records.js');
-  yield* csvRecords(chunks, name, header);
 }
 
 /** `read` returns undefined for a line that is no record. */
