@@ -70,22 +70,31 @@ export class Calls {
   }
 
   /** Call it once, after the last `add`. */
-  *moments(ties = new Ties()): Generator<Moment> {
+  moments(ties = new Ties()): IterableIterator<Moment> {
     const start = this.#start.subarray(0, this.#size);
     const end = this.#end.subarray(0, this.#size);
     const events = callOrder({ start, end, client: this.#client, clients: this.#clients.length }, ties);
     const processes = new Processes(this.#clients, this.#client, end);
     const firstStart = start[(events[0] ?? 0) >> 1] ?? 0;
-    for (let n = 0; n < events.length; n++) {
-      const row = (events[n] as number) >> 1;
-      const isInvoke = ((events[n] as number) & 1) === 0;
+    const momentOf = (event: number): Moment => {
+      const row = event >> 1;
+      const isInvoke = (event & 1) === 0;
       const id = isInvoke ? (this.#client[row] as number) : NONE;
       const client = id === NONE ? undefined : this.#clients[id];
       const isStray = isInvoke && processes.assign(row);
       if (!isInvoke) processes.hasEnded[row] = 1;
       const time = ((isInvoke ? start : end)[row] as number) - firstStart;
-      yield { content: this.#content[row] as number, isInvoke, process: processes.of(row), client, isStray, time };
-    }
+      return { content: this.#content[row] as number, isInvoke, process: processes.of(row), client, isStray, time };
+    };
+    // Unlike a generator, this can be inlined into the caller's loop.
+    let n = 0;
+    return {
+      next: () =>
+        n < events.length ? { done: false, value: momentOf(events[n++] as number) } : { done: true, value: undefined },
+      [Symbol.iterator]() {
+        return this;
+      },
+    };
   }
 
   #idOf(client: ProcessId): number {

@@ -137,7 +137,7 @@ export class Operations {
   }
 
   /** The starts and ends of all operations, in order. Call it once, after the last `add`. */
-  moments(): Generator<Moment> {
+  moments(): IterableIterator<Moment> {
     for (const { fields, place } of this.#called.values()) this.add(fields, place);
     this.#assertAnswers();
     this.#notePeriod();

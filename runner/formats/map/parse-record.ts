@@ -7,24 +7,24 @@ import { assertNoRepeatedName } from '../repeated-fields.js';
 
 /** An integer beyond 2^53 has at least this many digits. */
 const LONG = 16;
+const SHORTEST_FIELD = '"":0,';
 const HINT = 'Repair or remove this record. With --format lines, the map gets each line as text.';
 
 /** Parses JSON, with a bigint for each integer beyond 2^53. Throws FaultlineError `history-format` (usage). */
 export function parseRecord(text: string, source: string, line: number, column = 1): unknown {
-  const begins = { line, column };
-  const data = parsed(text, source, begins);
-  assertNoRepeatedName(text, data, source, begins);
-  return data;
-}
-
-function parsed(text: string, source: string, begins: Required<Place>): unknown {
+  let data: unknown;
+  let least: number;
   try {
-    const data: unknown = JSON.parse(text);
-    if (!hasUnsafeNumber(data)) return data;
-    return restoreDigits(data, text) ? data : withExactIntegers(new JsonReader(text).all());
+    data = JSON.parse(text);
+    least = leastLengthOf(data);
+    if (Number.isNaN(least) && !restoreDigits(data, text)) data = withExactIntegers(new JsonReader(text).all());
   } catch {
-    throw syntaxError(text, source, begins);
+    throw syntaxError(text, source, { line, column });
   }
+  // A compact text has no room for a field that the parser has dropped.
+  const isCompact = text.length - least < SHORTEST_FIELD.length;
+  if (!isCompact) assertNoRepeatedName(text, data, source, { line, column });
+  return data;
 }
 
 function syntaxError(text: string, source: string, begins: Required<Place>): Error {
@@ -34,12 +34,34 @@ function syntaxError(text: string, source: string, begins: Required<Place>): Err
 
 const isUnsafe = (number: number): boolean => Math.abs(number) > Number.MAX_SAFE_INTEGER;
 
-function hasUnsafeNumber(data: unknown): boolean {
-  if (typeof data === 'number') return isUnsafe(data);
-  if (typeof data !== 'object' || data === null) return false;
-  if (Array.isArray(data)) return data.some(hasUnsafeNumber);
-  for (const name in data) if (hasUnsafeNumber(data[name as keyof object])) return true;
-  return false;
+const hasUnsafeNumber = (data: unknown): boolean => Number.isNaN(leastLengthOf(data));
+
+/** No JSON text for this value is shorter. Returns NaN if it has a number that JSON.parse may have rounded. */
+function leastLengthOf(data: unknown): number {
+  if (typeof data !== 'object' || data === null) return leastLengthOfScalar(data);
+  // Each item is followed by a comma or the closing bracket.
+  let length = 1;
+  if (Array.isArray(data)) {
+    for (const item of data) length += leastLengthOf(item) + 1;
+    return length;
+  }
+  for (const name in data) {
+    const value: unknown = data[name as keyof object];
+    const isScalar = typeof value !== 'object' || value === null;
+    length += name.length + '"":,'.length + (isScalar ? leastLengthOfScalar(value) : leastLengthOf(value));
+  }
+  return length;
+}
+
+function leastLengthOfScalar(value: unknown): number {
+  if (typeof value === 'string') return value.length + 2;
+  if (typeof value !== 'number') return value === false ? 5 : 4;
+  if (isUnsafe(value)) return NaN;
+  const size = Math.abs(value);
+  let digits = 1;
+  for (let power = 10; power <= size; power *= 10) digits++;
+  // An exponent shortens only a number that ends with three zeros, as in 1e3.
+  return digits > 3 && Number.isInteger(size / 1000) ? 3 : digits;
 }
 
 /**
