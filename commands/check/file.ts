@@ -8,6 +8,7 @@ import type { CheckResult } from '../../src/plugin/checker.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { ifLate, until, untilAsync } from '../../src/time/deadline.js';
 import { callsText } from '../../runner/analysis/unsuccessful-calls.js';
+import { bareName, THREAD_NAMES } from '../../runner/formats/fields.js';
 import { ReadTimer } from '../../runner/formats/read-timer.js';
 import {
   beforePrinting,
@@ -58,6 +59,8 @@ interface JudgedFile extends CheckedFile {
   readonly footprint: Footprint | undefined;
   /** False if only the real time of operations counts, and not which client performed them. */
   readonly needsSessions: boolean;
+  /** A field such as `thread` that was ignored, although the verdict may depend on who the clients are. */
+  readonly threadField: string | undefined;
 }
 
 /** Reads and checks one history. Its warnings start with `prefix`. */
@@ -100,11 +103,14 @@ export async function judgeFile(
     ...result,
     anomalies: leadFirst(result.anomalies),
   };
-  const footprint = table && options.period && footprintOf(source, table, options.period);
+  const footprint = table && options.period && footprintOf(source, table, options.period, result.valid === true);
+  const needsSessions = level !== undefined || (row.sequential === undefined && row.transactions === undefined);
+  const needsClients = needsSessions || table?.hasTime === false || options.ties?.hasEqualTimes === true;
   return {
     name: nameOf(source, options),
     footprint,
-    needsSessions: level !== undefined || (row.sequential === undefined && row.transactions === undefined),
+    needsSessions,
+    threadField: needsClients ? table?.ignoredFields?.find((name) => THREAD_NAMES.includes(bareName(name))) : undefined,
     sentence,
     ...counts,
     ms,

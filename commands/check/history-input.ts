@@ -69,7 +69,7 @@ export function knownOperations({ operations }: ModelRow): IsOperation {
 /** The values of `--format`, `--map`, `--keyed` and `--order`. */
 export interface FormatFlags extends Pick<OrderWatch, 'onDoubt' | 'period' | 'ties'> {
   readonly format?: string | undefined;
-  readonly map?: string | undefined;
+  readonly map?: string | Mapping['module'] | undefined;
   readonly keyed?: boolean | undefined;
   readonly order?: string | undefined;
   /** Stands for standard input, which can be read only once. */

@@ -1,18 +1,31 @@
 /** Notices files that are checked one by one, but look like the parts of one history. */
 import { basename, dirname, resolve } from 'node:path';
 import { canonical } from '../../src/history/canonical.js';
-import type { OpTable } from '../../src/history/table/index.js';
+import { OUTCOME, type OpTable } from '../../src/history/table/index.js';
+import { identity } from '../../src/history/table/values.js';
 import { storedSteps } from '../../src/history/transactions/builder.js';
 import { usageError } from '../../src/options/option-spec.js';
+import { READS } from '../../runner/formats/broker-fields.js';
 import { isRotated, rotatedFrom } from '../../runner/formats/join/rotation.js';
 import { unitsPerSecond, type Period } from '../../runner/formats/period.js';
 import { printable } from '../../runner/shared/text.js';
 
-/** Only so many keys and clients of a file are kept, because there may be thousands of files. */
+/** At most this many keys, clients and values of a file are kept, because there may be thousands of files. */
 const MAX_KEPT = 10_000;
+/** The operations that store their argument, and those that return such a value. */
+const STORING: readonly string[] = ['write', 'put', 'cas', 'enqueue', 'push', 'insert'];
+const FETCHING: readonly unknown[] = [...READS, 'dequeue', 'pop', 'extract-min'];
+
+/** The values that a file writes, and those that it reads without writing them. */
+interface Traffic {
+  readonly written: ReadonlySet<unknown>;
+  readonly foreign: ReadonlySet<unknown>;
+}
+
+const NO_TRAFFIC: Traffic = { written: new Set(), foreign: new Set() };
 
 /** Who worked on what in a file, and when. */
-export interface Footprint {
+export interface Footprint extends Traffic {
   readonly name: string;
   readonly keys: ReadonlySet<string>;
   /** Empty if the file does not name them. */
@@ -25,11 +38,14 @@ export interface Footprint {
   readonly isRotated: boolean;
 }
 
-export function footprintOf(name: string, table: OpTable, period: Period): Footprint {
+export function footprintOf(name: string, table: OpTable, period: Period, isValid: boolean): Footprint {
+  const clients = clientsOf(table, period);
+  const traffic = clients.size <= 1 || !isValid ? trafficOf(table, isValid) : NO_TRAFFIC;
   return {
     name,
     keys: keysOf(table),
-    clients: clientsOf(table, period),
+    clients,
+    ...traffic,
     bounds: period.bounds,
     isOfRun: table.isOfRun === true,
     log: rotatedFrom(name),
@@ -48,6 +64,32 @@ function clientsOf({ process, clients = new Map(), strays, size }: OpTable, { op
   if (strays === size) return new Set();
   const names = new Map([...clients].map(([name, number]) => [number, name]));
   return new Set(Array.from(new Set(process.subarray(0, MAX_KEPT)), (number) => names.get(number) ?? String(number)));
+}
+
+/** A valid history needs no other file to explain its reads. It may have read its initial value. */
+function trafficOf(table: OpTable, isValid: boolean): Traffic {
+  const { names } = table;
+  const stores = names.map((name) => STORING.includes(name));
+  const fetches = names.map((name) => !isValid && FETCHING.includes(name));
+  if (storedSteps(table) !== undefined || ![...stores, ...fetches].includes(true)) return NO_TRAFFIC;
+  const { size, values, f, outcome, argument, argument2, result, result2 } = table;
+  const cas = names.indexOf('cas');
+  const isWritten = new Uint8Array(values.size);
+  const isRead = new Uint8Array(values.size);
+  for (let row = 0; row < size; row++) {
+    const name = f[row] as number;
+    const stored = (name === cas ? argument2 : argument)[row] as number;
+    if (stores[name] && (name === cas || argument2[row] === -1)) isWritten[stored] = 1;
+    if (fetches[name] && outcome[row] === OUTCOME.ok && result2[row] === -1) isRead[result[row] as number] = 1;
+  }
+  const written = new Set<unknown>();
+  const foreign = new Set<unknown>();
+  for (let id = 0; id < isWritten.length; id++) {
+    const kept = isWritten[id] ? written : foreign;
+    if ((isWritten[id] || isRead[id]) && kept.size < MAX_KEPT && values.value(id) !== null)
+      kept.add(identity(values.value(id)));
+  }
+  return { written, foreign };
 }
 
 /** Throws a usage error for the first two files that seem to belong together. */
@@ -73,10 +115,11 @@ function isOneKeyOfJepsen(path: string): boolean {
 /** What suggests that two files belong together, if they have the same keys. */
 function kinshipOf(a: Footprint, b: Footprint): string | undefined {
   if (a.log === b.log && (a.isRotated || b.isRotated)) return 'are named like a rotated log';
+  if (explainEachOther(a, b)) return 'values that one reads and only the other writes';
   if (a.bounds === undefined || b.bounds === undefined) {
-    // Without times, only a file for each client shows that they are the parts of one history.
-    const areOfClients = a.bounds === b.bounds && a.clients.size === 1 && b.clients.size === 1;
-    return areOfClients && !meet(a.clients, b.clients) ? 'have one client each' : undefined;
+    // Separate tests number their clients alike.
+    const haveClients = a.bounds === b.bounds && a.clients.size > 0 && b.clients.size > 0;
+    return haveClients && !meet(a.clients, b.clients) ? 'have different clients' : undefined;
   }
   if (a.bounds[0] > b.bounds[1] || b.bounds[0] > a.bounds[1]) return undefined;
   // Clocks that start with their test always overlap, and separate tests number their clients alike.
@@ -84,7 +127,12 @@ function kinshipOf(a: Footprint, b: Footprint): string | undefined {
   return areDated || !meet(a.clients, b.clients) ? 'overlap in time' : undefined;
 }
 
-function meet(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
-  for (const item of a) if (b.has(item)) return true;
-  return false;
+/** A test that finds a bug may read a value from nowhere, so with several clients both files must need the other. */
+function explainEachOther(a: Footprint, b: Footprint): boolean {
+  const needs = [meet(a.foreign, b.written), meet(b.foreign, a.written)];
+  return a.clients.size <= 1 && b.clients.size <= 1 ? needs.includes(true) : !needs.includes(false);
+}
+
+function meet(a: ReadonlySet<unknown>, b: ReadonlySet<unknown>): boolean {
+  return !a.isDisjointFrom(b);
 }

@@ -64,7 +64,7 @@ async function probe(history: Tieable<File>, ties: Ties, context: CliContext): P
   }
 }
 
-function canRepeat({ paths, stdin }: Tieable<File>): boolean {
+export function canRepeat({ paths, stdin }: Pick<Tieable<File>, 'paths' | 'stdin'>): boolean {
   return paths.every((path) => (path === '-' ? stdin instanceof Replayable && stdin.isWhole : statSync(path).isFile()));
 }
 

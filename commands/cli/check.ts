@@ -63,7 +63,9 @@ const OPTIONS = {
   keyed: keyedOption,
   asRecorded: option({
     flag: '--as-recorded',
-    help: 'trust outcomes that errors contradict, take a missing result for null, and take no pair for [key value]',
+    help:
+      'trust outcomes that errors contradict, take a missing result for null, take no pair for [key value], ' +
+      'and take the process for the client even beside a thread',
     parse: flag,
   }),
   order: orderOption,
@@ -189,7 +191,8 @@ async function judge(history: Source, asked: CheckOptions, limits: TimedLimits, 
   const options = flagsFor(history, asked, context);
   const details = options.json === true || options.explain !== undefined;
   const { path, joined, period } = history;
-  const judgeWith = (orderContext: CliContext, flags: JoinFlags) => {
+  const paths = joined ?? [path];
+  const judgeRead = (orderContext: CliContext, flags: JoinFlags) => {
     const judgeTied = (trialContext: CliContext, ties: Ties, isProbe = false) => {
       const timer = new ReadTimer(limits.deadline, options.timeLimit === undefined);
       const reading = { ...options, ...flags, joined, period, timer, ties };
@@ -201,7 +204,19 @@ async function judge(history: Source, asked: CheckOptions, limits: TimedLimits, 
         prefix,
       );
     };
-    return judgeWithTies({ paths: joined ?? [path], stdin: flags.stdin, judge: judgeTied }, orderContext);
+    return judgeWithTies({ paths, stdin: flags.stdin, judge: judgeTied }, orderContext);
+  };
+  const judgeWith = async (orderContext: CliContext, flags: JoinFlags) => {
+    const file = await judgeRead(orderContext, flags);
+    if (file.threadField === undefined || options.asRecorded === true) return file;
+    const { assertSameByThread } = await import('../check/threads.js');
+    await assertSameByThread(file, file.threadField, {
+      paths,
+      stdin: flags.stdin,
+      map: options.map,
+      judge: (map) => judgeRead(silenced(orderContext), { ...flags, map }),
+    });
+    return file;
   };
   // Joined files have no order of lines that their times could contradict.
   if (joined !== undefined) {

@@ -3,6 +3,7 @@ import { exactNumber, isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import type { OpType } from '../../src/history/op.js';
 import { hasSendsOrPolls, MAY_FIND_NOTHING, READS, REFUSED_IF_FALSE } from './broker-fields.js';
+import { GAP_MARKS } from './gap-marks.js';
 import { isError, outcomeOf, splitFlags, typeCalled, type Claim } from './outcome.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -21,6 +22,7 @@ const READ = new Set([
   'error',
   'value',
   ...MARKS,
+  ...GAP_MARKS,
   ...KAFKA_FIELDS,
 ]);
 
@@ -35,6 +37,8 @@ export const NAMES = {
   node: ['node'],
   error: ['error', 'err'],
 } as const;
+/** The names of a process that may also stand beside one, because a thread may run several processes in turn. */
+export const THREAD_NAMES: readonly string[] = ['thread', 'threadid', 'worker', 'workerid'];
 export const ARGUMENT_NAMES = ['value', 'val', 'v', 'input', 'argument', 'arg', 'args'] as const;
 export const RESULT_NAMES = ['result', 'output', 'response'] as const;
 /** The flag by which a read says whether it found a value. */

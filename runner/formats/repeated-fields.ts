@@ -5,7 +5,7 @@ import { jsonOf, repeatedFieldIn } from '../../src/history/json.js';
 import type { ProcessId } from '../../src/history/op.js';
 import { mayBeClient } from '../../src/history/table/index.js';
 import { READS } from './broker-fields.js';
-import { ARGUMENT_NAMES, bareName, NAMES, RESULT_NAMES, TIME_NAMES, type Fields } from './fields.js';
+import { ARGUMENT_NAMES, bareName, NAMES, RESULT_NAMES, THREAD_NAMES, TIME_NAMES, type Fields } from './fields.js';
 import { formatError, Places, type Place } from './import/text-error.js';
 
 /** The lists of names that mean the same, by each of their names. */
@@ -25,7 +25,7 @@ const synonymsOf = (...groups: readonly (readonly string[])[]): Synonyms =>
 
 /** A thread may run several processes in turn, and a `method` or `command` may say how an operation was sent. */
 const COMMON = [
-  NAMES.process.filter((name) => !/^(thread|worker)/.test(name)),
+  NAMES.process.filter((name) => !THREAD_NAMES.includes(name)),
   ['f', 'op', 'operation', 'fn', 'function'],
   NAMES.key,
   NAMES.error,

@@ -35,6 +35,11 @@ export function callOrder(calls: CallColumns, ties: Ties): Int32Array {
     while (begun < size && start[byStart[begun] as number] === time) begun++;
     while (ended < size && end[byEnd[ended] as number] === time) ended++;
     instants ??= begun > firstStart ? new Instants(calls, byStart, byEnd, ties) : undefined;
+    if (instants?.isLoneHandover(firstStart, begun, firstEnd, ended) === true) {
+      events[count++] = 2 * (byEnd[firstEnd] as number) + 1;
+      events[count++] = 2 * (byStart[firstStart] as number);
+      continue;
+    }
     const tied = begun > firstStart ? instants?.ordered(time, firstStart, begun, firstEnd, ended) : undefined;
     if (tied !== undefined) {
       for (const { event } of tied) events[count++] = event;
@@ -43,6 +48,7 @@ export function callOrder(calls: CallColumns, ties: Ties): Int32Array {
     for (let n = firstStart; n < begun; n++) events[count++] = 2 * (byStart[n] as number);
     for (let n = firstEnd; n < ended; n++) events[count++] = 2 * (byEnd[n] as number) + 1;
   }
+  if (instants !== undefined) ties.noteEqualTimes();
   return events.subarray(0, count);
 }
 
@@ -70,6 +76,15 @@ class Instants {
     this.#endedAt = new Float64Array(calls.clients).fill(NaN);
     this.#briefAt = this.#endedAt.slice();
     this.#twiceAt = this.#endedAt.slice();
+  }
+
+  /** Whether all that happens is that one client ends an earlier call and begins its next. That leaves no choice. */
+  isLoneHandover(firstStart: number, begun: number, firstEnd: number, ended: number): boolean {
+    if (begun - firstStart !== 1 || ended - firstEnd !== 1) return false;
+    const starting = this.#byStart[firstStart] as number;
+    const ending = this.#byEnd[firstEnd] as number;
+    const client = this.#calls.client[starting] as number;
+    return starting !== ending && client >= 0 && client === this.#calls.client[ending] && this.#isSequential(client);
   }
 
   /** Takes the ranges of the starts and ends at this time. Returns undefined if all starts come before all ends. */

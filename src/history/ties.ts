@@ -37,6 +37,7 @@ export class Ties {
   alternatives = 0;
   #picked = 0;
   #simultaneous = 0;
+  #hasEqualTimes = false;
   #whole: Ties = this;
 
   constructor(plan: TiePlan = {}) {
@@ -46,6 +47,15 @@ export class Ties {
   /** The operations of a client that begin and end at the same time as another, so that no plan can order them. */
   get simultaneous(): number {
     return this.#simultaneous;
+  }
+
+  /** Whether any events have the same time, so that it may matter which client they belong to. */
+  get hasEqualTimes(): boolean {
+    return this.#hasEqualTimes;
+  }
+
+  noteEqualTimes(): void {
+    this.#whole.#hasEqualTimes = true;
   }
 
   addSimultaneous(count: number): void {
@@ -61,6 +71,7 @@ export class Ties {
 
   /** Sorts the events of one time. Each client's events must be in their own order. */
   ordered<T extends Tied>(events: readonly T[]): T[] {
+    this.noteEqualTimes();
     const order: T[] = [];
     for (const event of events) if (event.isInvoke && event.stage === 0) order.push(event);
     const hasPicks = this.plan.isStrict === true || this.#picked < (this.plan.picks?.length ?? 0);
