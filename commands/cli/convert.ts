@@ -9,12 +9,14 @@ import { FORMATS } from '../../runner/formats/formats.js';
 import { shorten } from '../../src/history/call-text.js';
 import type { Op } from '../../src/history/op.js';
 import { mayBeClient, type ReadOp } from '../../src/history/table/index.js';
+import { Ties } from '../../src/history/ties.js';
 import { notice, type CliContext } from '../../runner/shared/context.js';
-import { andList, printable, showCount } from '../../runner/shared/text.js';
+import { andList, plural, printable, showCount } from '../../runner/shared/text.js';
 import {
   assertTimed,
   flagsFor,
   formatOption,
+  inputName,
   keyedOption,
   mapOption,
   openInput,
@@ -54,6 +56,11 @@ const OPTIONS = {
   map: mapOption,
   keyed: keyedOption,
   order: orderOption,
+  lossy: {
+    flag: '--lossy',
+    help: 'convert even if equal times then no longer keep the order of each client, which may hide a violation',
+    parse: flag,
+  } satisfies OptionSpec<boolean>,
 } as const;
 
 /** `faultline convert`: streams a history from any supported format into another. */
@@ -67,14 +74,15 @@ export function convertCommand(context: CliContext, done: (code: number) => void
 }
 
 async function convert(source: string, options: OptionValues<typeof OPTIONS>, context: CliContext): Promise<void> {
-  const { to, out, force, format, map, keyed, order } = options;
+  const { to, out, force, format, map, keyed, order, lossy } = options;
   const defaultFormat = out?.endsWith('.edn') === true ? 'edn' : 'ndjson';
   const loadWriter = lookUp('output format', to ?? defaultFormat, WRITERS);
   const write = await loadWriter();
   if (out !== undefined && existsSync(out) && force !== true)
     throw usageError(`${out} already exists`, 'Choose another name, or add --force to overwrite it.');
   const file = onlyHistoryAt(source, format);
-  const flags = flagsFor(file, { format, map, keyed, order, glimpse: new Glimpse(file.path) }, context);
+  const ties = new Ties();
+  const flags = flagsFor(file, { format, map, keyed, order, ties, glimpse: new Glimpse(file.path) }, context);
   const refuse = async (error: unknown): Promise<never> => {
     throw await withMapOffer(error, file.path, flags);
   };
@@ -84,6 +92,8 @@ async function convert(source: string, options: OptionValues<typeof OPTIONS>, co
   const dropped = new Set<string>();
   let hasSets = false;
   const lineOf = (op: ReadOp): string => {
+    // A reader orders all equal times before it gives the first event.
+    if (ties.loosened > 0 && lossy !== true) throw lostOrder(file.path, ties.loosened);
     hasSets ||= mayBeClient(op.process) && placeOfSet(op.value) !== undefined;
     noteDroppedFields(op, dropped);
     return write(op);
@@ -112,6 +122,14 @@ async function* batchesOf({ batches, mapping }: OpenedInput, context: CliContext
   for (const warning of mappingWarnings(mapping)) notice(context, `faultline: ${warning}`);
   if (module.isDraft)
     notice(context, `faultline: ${printable(module.name)} is a draft, so compare these events with the records`);
+}
+
+function lostOrder(path: string, count: number): Error {
+  return usageError(
+    `${inputName(path)}: several clients end an operation and begin their next at the same time, so a list of ` +
+      `events would lose the order of ${plural(count, 'operation')}, and could hide a violation`,
+    'Check this file as it is, or record it with a finer clock. To convert it anyway, add --lossy.',
+  );
 }
 
 function onlyHistoryAt(source: string, format: string | undefined): HistoryFile {

@@ -2,6 +2,8 @@ import { stripVTControlCharacters } from 'node:util';
 import { FaultlineError } from '../../src/errors.js';
 import { jsonOf } from '../../src/history/json.js';
 import type { Op } from '../../src/history/op.js';
+import type { ReadOp } from '../../src/history/table/index.js';
+import { gapMarkOf } from './gap-marks.js';
 import { isOperationRecord, type Fields } from './fields.js';
 import type { ImportOptions } from './import/assemble.js';
 import type { LineEvents } from './import/jepsen-lines.js';
@@ -257,9 +259,10 @@ function titleHint(text: string, name: string): string | undefined {
 }
 
 /** An event as one JSON object, its fields always in the same order. */
-export function ndjsonLine(op: Op): string {
+export function ndjsonLine(op: ReadOp): string {
   const { index, time, process, type, f, value, key, node, routed, readOnly, final, pauseMs, error } = op;
-  const marks = { routed, readOnly, final, pauseMs };
+  const gap = gapMarkOf(op);
+  const marks = { routed, readOnly, final, pauseMs, ...(gap && { [gap]: true }) };
   return jsonOf({ index, time, process, type, f, value, key, node, ...marks, error, requests: op.requests });
 }
 

@@ -17,6 +17,7 @@ import {
   wrapperProblem,
   type Fields,
 } from './fields.js';
+import { gapsIn, type Gaps } from './gap-marks.js';
 import { assertNoRepeatedName, synonymProblemIn } from './repeated-fields.js';
 import { contradictionOf, discrepancyOf, type Discrepancy, type Invoked } from '../../src/history/completions.js';
 import { END_OF_LINE, parseJson } from '../../src/history/json.js';
@@ -28,7 +29,7 @@ import { END_OF_LINE, parseJson } from '../../src/history/json.js';
 export const HISTORY_FORMAT = 1;
 
 /** A parsed history line, before the reader fills in missing fields. */
-export interface OpLine {
+export interface OpLine extends Gaps {
   readonly index: number | undefined;
   readonly time: number | undefined;
   /** Set if the time is written as a date. */
@@ -115,6 +116,8 @@ export function opOf(line: OpLine, index: number, time: number): Op {
     ...(pauseMs === undefined ? undefined : { pauseMs }),
     ...(error === undefined ? undefined : { error }),
     ...(requests === undefined ? undefined : { requests }),
+    ...(line.standIn === undefined ? undefined : { standIn: line.standIn }),
+    ...(line.isStray === undefined ? undefined : { isStray: line.isStray }),
   };
 }
 
@@ -225,7 +228,8 @@ function withMarks(unmarked: OpLine, fields: Fields): OpLine {
   if (fields.routed === true) line = { ...line, routed: true };
   if (typeof fields.pauseMs === 'number') line = { ...line, pauseMs: fields.pauseMs };
   if (areRequests(fields.requests)) line = { ...line, requests: fields.requests };
-  return line;
+  const gaps = gapsIn(fields);
+  return gaps === undefined ? line : { ...line, ...gaps };
 }
 
 /** Whether the fields of an event mark a final read, in faultline's spelling or in Maelstrom's. */

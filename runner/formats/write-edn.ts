@@ -1,6 +1,8 @@
 import { ExactNumber } from '../../src/history/exact-number.js';
 import { nemesisIn } from '../../src/history/faults.js';
 import type { Op } from '../../src/history/op.js';
+import type { ReadOp } from '../../src/history/table/index.js';
+import { gapMarkOf } from './gap-marks.js';
 
 /** Matches names that are valid EDN keywords. */
 const KEYWORD = /^[A-Za-z*!_?$%&=<>.+-][A-Za-z0-9*!_?$%&=<>.+#/-]*$/;
@@ -14,14 +16,16 @@ const OTHER_ESCAPES: Readonly<Record<string, string>> = { '\\b': '\\u0008', '\\f
  * nemesis becomes the process `:nemesis`, with its name appended to the operation's. Other named processes become
  * keywords.
  */
-export function ednLine(op: Op): string {
+export function ednLine(op: ReadOp): string {
   const value = op.key === undefined ? ednOf(op.value) : `[${ednOf(op.key)} ${ednOf(op.value)}]`;
   const nemesis = nemesisIn(op);
   const process = processOf(op, nemesis);
   const f = keyword(nemesis === undefined ? op.f : `${op.f}-${nemesis}`);
+  const gap = gapMarkOf(op);
   const rest = [
     op.node === undefined ? '' : `, :node ${ednOf(op.node)}`,
     op.final === undefined ? '' : ', :final? true',
+    gap === undefined ? '' : `, :${gap} true`,
     op.error === undefined ? '' : `, :error ${keyword(op.error.code)}`,
     op.requests === undefined ? '' : `, :requests ${ednOf(op.requests)}`,
   ].join('');

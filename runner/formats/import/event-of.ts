@@ -6,6 +6,7 @@ import type { Key, OpType, ProcessId } from '../../../src/history/op.js';
 import { STAND_INS } from '../../../src/history/table/op-table.js';
 import { errorIn, errorOf, withKafkaFields } from '../broker-fields.js';
 import { hasZone, ignoredIn, isOpType, nanosecondsOf, withUsualNames, wrapperProblem, type Fields } from '../fields.js';
+import { gapsIn } from '../gap-marks.js';
 import { isMarkedFinal, isProcess } from '../parse-op.js';
 import { synonymProblemIn } from '../repeated-fields.js';
 import type { ForeignEvent } from './foreign-event.js';
@@ -64,7 +65,8 @@ export function eventOf(written: Fields, source: string, place: Place): ForeignE
   };
   const problem = synonymProblemIn(written, event);
   if (problem !== undefined) throw formatError(source, place, ...problem);
-  return event;
+  const gaps = gapsIn(fields);
+  return gaps === undefined ? event : { ...event, ...gaps };
 }
 
 /** Says why a map has no type that is a name. It may not be an event at all. */

@@ -36,6 +36,7 @@ export class ParsedEvents {
 
 function isAlike(a: MarkedEvent, b: MarkedEvent): boolean {
   if (a.type !== b.type || a.f !== b.f || a.node !== b.node || a.standIn !== b.standIn) return false;
+  if (a.isStray !== b.isStray) return false;
   if (a.final !== b.final || a.routed !== b.routed || a.readOnly !== b.readOnly || a.pauseMs !== b.pauseMs)
     return false;
   const hasSameError = a.error?.code === b.error?.code && a.error?.message === b.error?.message;

@@ -97,7 +97,7 @@ export class Replay {
     const place = isOwnPlace ? read.place : { line: part.lineOf(event) };
     this.#options.source = part.name;
     this.#progress.events = n;
-    const op = this.#assembler.add(Object.assign(read, { process, time, place, isStray: isStray || undefined }));
+    const op = this.#assembler.add(Object.assign(read, { process, time, place, isStray: isStray || read.isStray }));
     const { routed, readOnly, pauseMs } = read;
     const isMarked = routed !== undefined || readOnly !== undefined || pauseMs !== undefined;
     const ops = this.#invocations.of(isMarked ? { ...op, ...defined({ routed, readOnly, pauseMs }) } : op);

@@ -191,6 +191,7 @@ export class EventScanner extends RecordScanner<Layout> {
     const value = this.#lookUpValue(layout);
     const key = this.#keyId(layout);
     if (Number.isNaN(value) || this.ask?.(value, key, layout.f) === false) return false;
+    if (layout.isStray) this.#builder.strays = (this.#builder.strays ?? 0) + 1;
     this.#builder.invoke(this.events, process, layout.f, key, this.first, this.#second);
     return true;
   }

@@ -21,6 +21,7 @@ export interface SampleEvent extends Marks {
   readonly node?: string | undefined;
   readonly error?: OpError | undefined;
   readonly standIn?: StandIn | undefined;
+  readonly isStray?: true | undefined;
   readonly ignored?: readonly string[] | undefined;
 }
 
@@ -61,6 +62,7 @@ export class Layout<Event extends SampleEvent = SampleEvent> {
   /** Whether only some texts would. */
   readonly mayHaveReason: boolean;
   readonly standIn: StandIn | undefined;
+  readonly isStray: boolean;
 
   private constructor(event: Event, sample: Sample) {
     const variable = sample.variableOf(event.value);
@@ -77,6 +79,7 @@ export class Layout<Event extends SampleEvent = SampleEvent> {
     this.hasReason = event.error !== undefined && variable !== undefined && event.error.code === event.value;
     this.mayHaveReason = event.type === 'fail' && !event.error && typeof event.value === 'string' && !this.hasSteps;
     this.standIn = event.standIn;
+    this.isStray = event.isStray === true;
     this.hasError = event.error !== undefined && !this.hasReason;
   }
 
