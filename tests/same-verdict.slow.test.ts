@@ -25,7 +25,8 @@ describe.each(['ndjson', 'edn'])('a history that is converted to %s', (to) => {
   const tickets = file(
     `tickets-${to}.mjs`,
     "export const model = { name: 'tickets', operations: { sell: 'n -> total' }, init: () => 0, key: String, " +
-      'step: (sold, { argument, known, result }) => (known && result !== sold + argument ? undefined : sold + argument) };',
+      'step: (sold, { argument, known, result }) => ' +
+      '(known && result !== sold + argument ? undefined : sold + argument) };',
   );
   const sell = (more: object) => ({ process: 0, f: 'sell', value: 2, ...more });
   const sales = [...Array.from({ length: 20 }, () => sell({})), sell({ result: 42 })];

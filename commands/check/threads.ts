@@ -88,7 +88,8 @@ class Threads {
   }
 
   #changed(record: Fields, { line }: RecordPlace): Fields {
-    const { [this.#field]: thread = null, ...others } = record;
+    const field = this.#field;
+    const { [field]: thread = null, ...others } = record;
     const names = Object.keys(others).filter((name) => PROCESS_NAMES.includes(bareName(name)));
     const process = others.process ?? others[names[0] ?? ''];
     const isOfClient = typeof process !== 'string' || mayBeClient(process);
