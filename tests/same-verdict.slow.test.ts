@@ -69,6 +69,8 @@ describe('files without times', () => {
     const paths = [0, 2].map((first) => timeless(write(1, { process: first }), read(1, { process: first + 1 })));
     expect(await check(paths)).toEqual(refusal('have different clients'));
     expect(await check(paths, ['--separate'])).toMatchObject({ code: 0 });
+    const sameClients = timeless(write(1), read(1, { process: 1 }));
+    expect(await check([...paths, sameClients])).toMatchObject({ code: 0 });
   });
 
   it('are refused if one reads what only the other writes', async () => {

@@ -95,9 +95,11 @@ function trafficOf(table: OpTable, isValid: boolean): Traffic {
 /** Throws a usage error for the first two files that seem to belong together. */
 export function assertUnrelated(footprints: readonly Footprint[]): void {
   const candidates = footprints.filter(({ name, isOfRun }) => !isOfRun && !isOneKeyOfJepsen(name));
+  const timelessClients = candidates.flatMap(({ bounds, clients }) => (bounds === undefined ? [...clients] : []));
+  const repeatsClients = new Set(timelessClients).size < timelessClients.length;
   for (const [n, first] of candidates.entries()) {
     for (const second of candidates.slice(n + 1)) {
-      const kinship = kinshipOf(first, second);
+      const kinship = kinshipOf(first, second, repeatsClients);
       if (kinship === undefined || !meet(first.keys, second.keys)) continue;
       throw usageError(
         printable(`${first.name} and ${second.name} share keys and ${kinship}, so they seem to record one test`),
@@ -112,14 +114,18 @@ function isOneKeyOfJepsen(path: string): boolean {
   return basename(dirname(dirname(resolve(path)))) === 'independent';
 }
 
-/** What suggests that two files belong together, if they have the same keys. */
-function kinshipOf(a: Footprint, b: Footprint): string | undefined {
+/**
+ * What suggests that two files belong together, if they have the same keys. `repeatsClients` says whether any two of
+ * the files without times have a client in common.
+ */
+function kinshipOf(a: Footprint, b: Footprint, repeatsClients: boolean): string | undefined {
   if (a.log === b.log && (a.isRotated || b.isRotated)) return 'are named like a rotated log';
   if (explainEachOther(a, b)) return 'values that one reads and only the other writes';
   if (a.bounds === undefined || b.bounds === undefined) {
-    // Separate tests number their clients alike.
-    const haveClients = a.bounds === b.bounds && a.clients.size > 0 && b.clients.size > 0;
-    return haveClients && !meet(a.clients, b.clients) ? 'have different clients' : undefined;
+    if (a.bounds !== b.bounds || a.clients.size === 0 || b.clients.size === 0) return undefined;
+    // Separate tests usually number their clients alike. In a collection of them, a few may differ by chance.
+    const mayBeChance = repeatsClients && a.clients.size > 1 && b.clients.size > 1;
+    return mayBeChance || meet(a.clients, b.clients) ? undefined : 'have different clients';
   }
   if (a.bounds[0] > b.bounds[1] || b.bounds[0] > a.bounds[1]) return undefined;
   // Clocks that start with their test always overlap, and separate tests number their clients alike.
