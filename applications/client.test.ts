@@ -386,6 +386,13 @@ describe('a large integer', () => {
     expect(seen).toEqual([2, true, true, false, true, BigInt(SECOND), 0.1]);
   });
 
+  it('is not rounded by Number in a rule', async () => {
+    const always: AppTest['always'] = (total: unknown) => Number(total) > 0;
+    const { call, test } = await client(() => [200, FIRST], { always, ...acting((api) => api.post('/a')) });
+    const round = [await call(), await call('read')];
+    expect(() => failureIn(test, round, 5000)).toThrow('BigInt');
+  });
+
   it.each([FIRST, '5000000000000000000'])('is not added to a number in a rule: %s', async (amount) => {
     const always: AppTest['always'] = (total: number) => total + 1 > total;
     const { call, test } = await client(() => [200, amount], { always, ...acting((api) => api.post('/a')) });
