@@ -143,7 +143,6 @@ export {
 } from './history/crash-points.js';
 export { errorOf, FILE_ERROR_KIND } from './history/file-errors.js';
 export type { ClientNetwork, ClientPlace, OutageKind, RunningClient } from './control/client-place.js';
-export { CLIENT_LINKS } from './control/capability.js';
 export type { ChildDeath, ChildWatchRequest } from './control/cluster.js';
 export { mapLeaves } from './history/data.js';
 export { ExactNumber } from './history/exact-number.js';

@@ -1,4 +1,3 @@
-import { CLIENT_LINKS } from '../../src/internal.js';
 import {
   FaultlineError,
   type ClusterCapability,
@@ -120,7 +119,7 @@ export function withoutImage(engine: Engine): HostReport {
     'link-loss',
     'link-duplicate',
     'link-reorder',
-    CLIENT_LINKS,
+    'client-links',
     'clock',
     'slow-disk',
     'power-loss',

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { NEMESES } from '../../nemeses/index.js';
-import { CAPABILITIES, CLIENT_LINKS } from '../control/capability.js';
+import { CAPABILITIES } from '../control/capability.js';
 import { faultNote, faultsOf, pairFaults } from './faults.js';
 import { HARMS, TRAITS_OF_OLD_RUNS, traitsOf } from './harm.js';
 import { History } from './history.js';
@@ -71,7 +71,7 @@ it('ignores details of the wrong type, and values without a kind', () => {
 
 it('knows the harm of every capability', () => {
   expect(HARMS.flatMap(([capabilities]) => capabilities).sort()).toEqual(
-    [...Object.keys(CAPABILITIES), CLIENT_LINKS].sort(),
+    Object.keys(CAPABILITIES).sort(),
   );
 });
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { CAPABILITIES, CLIENT_LINKS } from '../../../src/control/capability.js';
+import { CAPABILITIES } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { partsOf, planRun, useCode } from '../../../tests/implied-target.js';
 import { standInsFor } from '../../../targets/client-file/program/stand-ins.js';
@@ -28,7 +28,7 @@ async function clientWith(source: string): Promise<string> {
 }
 
 function hostOf(provider: string): HostReport {
-  const offered = [...Object.keys(CAPABILITIES), CLIENT_LINKS].filter((name) => !/membership|transfer/.test(name));
+  const offered = Object.keys(CAPABILITIES).filter((name) => !/membership|transfer/.test(name));
   const support = { ok: true, by: 'a test', holds: true, hitsMessages: true };
   return { provider, facts: [], capabilities: new Map(offered.map((name) => [name, support])) } as HostReport;
 }

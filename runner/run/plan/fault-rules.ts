@@ -1,5 +1,5 @@
 /** Everything that can keep a fault out of a run, as rules for the fault table. Each source has one function. */
-import { CLIENT_LINKS, type Capability } from '../../../src/control/capability.js';
+import type { Capability } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { Tier } from '../../../src/control/tiers.js';
 import { ABANDON } from '../../../src/history/abandoned.js';
@@ -277,11 +277,11 @@ function sharedServersRule({ name }: Nemesis, { run }: Circumstances): Rule | un
 
 /** At a node, the connections of the run's clients look like all others. */
 function otherClientsRule({ name, needs }: Nemesis, { run }: Circumstances): Rule | undefined {
-  if (!needs.includes(CLIENT_LINKS)) return undefined;
+  if (!needs.includes('client-links')) return undefined;
   const { processes } = run.ownership ?? ownershipOn(run.cluster);
   if (processes === 'ours') return undefined;
   const reason = { why: 'the nodes may have other clients', remedy: 'Test a private copy with --compose.' };
-  return { ...never(name, 'capability', reason), obstacles: [{ capability: CLIENT_LINKS, ...reason }] };
+  return { ...never(name, 'capability', reason), obstacles: [{ capability: 'client-links', ...reason }] };
 }
 
 /** Only a driver that may resend is worth the time of these faults. */

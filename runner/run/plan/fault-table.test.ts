@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CAPABILITIES, CLIENT_LINKS, type Capability } from '../../../src/control/capability.js';
+import { CAPABILITIES, type Capability } from '../../../src/control/capability.js';
 import type { HostReport, Support } from '../../../src/control/host-report.js';
 import { defineSystem } from '../../../src/plugin/define-system.js';
 import { subjectOf } from '../../../tests/implied-target.js';
@@ -29,7 +29,7 @@ interface Changes {
 }
 
 function hostWith(changes: Changes['host'] = {}): HostReport {
-  const names = [...(Object.keys(CAPABILITIES) as Capability[]), CLIENT_LINKS];
+  const names = Object.keys(CAPABILITIES) as Capability[];
   return { provider: 'docker', facts: [], capabilities: new Map(names.map((name) => [name, changes[name] ?? YES])) };
 }
 
