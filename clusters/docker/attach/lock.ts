@@ -19,8 +19,8 @@ const stateSchema = z.object({
   /** Whether the run may leave rules, and clock offsets. */
   links: z.boolean(),
   clocks: z.boolean(),
-  /** Whether the run may tell a node to stop. The locks of older versions do not say. */
-  stops: z.boolean().default(true),
+  /** Whether the run may tell a node to stop. */
+  stops: z.boolean(),
   /** All of these were running and healthy. */
   nodes: z.array(
     z.object({
