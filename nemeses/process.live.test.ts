@@ -270,7 +270,7 @@ describe('a nemesis with a start function', () => {
   });
 
   it('schedules no kind that the system does not promise to survive', () => {
-    const system = { ...test.run.system, unbearable: { 'custom one': 'no', 'custom all': 'no' } };
+    const system = { ...test.run.system, unbearable: { 'custom/one': 'no', 'custom/all': 'no' } };
     const schedule = defineNemesis(draft)
       .create({ ...test.run, system })
       .generator(Random.fromSeed(1));

@@ -77,6 +77,6 @@ it('kills a whole Galera cluster only if --nemesis names that kind', () => {
     const { system } = partsOf(planRun({ cluster: 'compose', nodes: 3, nemesis, deployed }, 1, 0));
     return Object.keys(system.unbearable ?? {}).filter((fault) => fault.startsWith('kill'));
   };
-  expect(sparedKills('kill')).toEqual(['kill all', 'kill majority']);
-  expect(sparedKills('kill/all')).toEqual(['kill majority']);
+  expect(sparedKills('kill')).toEqual(['kill/all', 'kill/majority']);
+  expect(sparedKills('kill/all')).toEqual(['kill/majority']);
 });

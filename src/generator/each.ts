@@ -6,7 +6,7 @@ import type { Generator, GeneratorContext, Next, ThreadId, ThreadPredicate } fro
 
 /** Runs a separate copy of the source on every thread, until all copies are done. */
 export function eachThread(source: Source): Generator {
-  return new Each({ original: lift(source),  alone: singles() }, new Map(), 0);
+  return new Each({ original: lift(source), alone: singles() }, new Map(), 0);
 }
 
 interface Template {
@@ -34,7 +34,8 @@ class Each implements Generator {
     }));
     const result = soonest(branches, () => context.draw(this.draws));
     const copies = new Map(this.copies);
-    for (const [i, thread] of context.free.entries()) copies.set(thread, result.kind === 'done' ? undefined : result.rests[i]);
+    for (const [i, thread] of context.free.entries())
+      copies.set(thread, result.kind === 'done' ? undefined : result.rests[i]);
     if (result.kind === 'op') {
       const thread = context.free[result.index];
       const op = thread === undefined ? undefined : assign(result.op, context.on(alone(thread)), 0);

@@ -64,13 +64,7 @@ export { limit, timeLimit } from './limit.js';
 export { delay, stagger, sleep } from './pace.js';
 export { mix } from './mix.js';
 export { any } from './any.js';
-export {
-  clients,
-  isClientThread,
-  nemesisThread,
-  onNemesis,
-  onThreads,
-} from './route.js';
+export { clients, isClientThread, nemesisThread, onNemesis, onThreads } from './route.js';
 export { reserve } from './reserve.js';
 export { eachThread } from './each.js';
 export { untilOk } from './until-ok.js';

@@ -70,9 +70,7 @@ it('ignores details of the wrong type, and values without a kind', () => {
 });
 
 it('knows the harm of every capability', () => {
-  expect(HARMS.flatMap(([capabilities]) => capabilities).sort()).toEqual(
-    Object.keys(CAPABILITIES).sort(),
-  );
+  expect(HARMS.flatMap(([capabilities]) => capabilities).sort()).toEqual(Object.keys(CAPABILITIES).sort());
 });
 
 it('describes the nemeses of old runs as they describe themselves', () => {

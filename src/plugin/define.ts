@@ -99,6 +99,7 @@ const SHAPES = {
       trustClient: z.boolean().optional(),
       oneLeaderPerTerm: z.union([z.boolean(), METHOD]).optional(),
       statusMs: SPAN,
+      unbearable: z.record(z.string().regex(/^\S+$/), z.string()).optional(),
       ...OPTIONAL,
       ...LOG_PATTERN_FIELDS,
       client: z.looseObject({ open: METHOD, setupMs: z.number().positive().or(z.literal(Infinity)).optional() }),
@@ -219,6 +220,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
   'system.privateFolders': 'List the folders that nodes must not share, as in privateFolders: ["/tmp"].',
   'system.oneLeaderPerTerm': 'Set it to true or false. With true, define a status that returns { role, term }.',
   'system.survivesPower': POWER_HINT,
+  'system.unbearable': 'Name each fault as --nemesis does, as in unbearable: { "disk/truncate": "the reason" }.',
   'system.workloads':
     'List the supported workloads, as in workloads: ["register"]. Run faultline reference to see them all.',
   'database.inspect()': 'Return { summary, settings }: one sentence for the user, and JSON data for system().',

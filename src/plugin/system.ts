@@ -233,7 +233,7 @@ export interface System<Options = unknown> extends LogPatterns {
   readonly capabilities?: readonly Capability[];
   /**
    * The nemeses and kinds of fault that the system is not designed to survive, such as `partition` or
-   * `disk lost-directory`, each with the reason. Runs skip them. `defineSystem` also takes `disk/lost-directory`.
+   * `disk/lost-directory`, each with the reason. Runs skip them.
    */
   readonly unbearable?: Readonly<Record<string, string>>;
   /** The nemeses that run only if `--nemesis` names them, such as `kill`, each with the reason. */

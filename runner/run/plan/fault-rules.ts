@@ -219,7 +219,7 @@ function unbearableRule(nemesis: Nemesis, { system: { unbearable = {} } }: Circu
 /** The same for single kinds: `power/all` includes `kill/all`, and some races restart nodes. */
 function killingKindRule({ name, kindNeeds }: Nemesis, kind: string, { system }: Circumstances): Rule | undefined {
   const { unbearable = {} } = system;
-  const ofSameKind = KILLING_ALIKE.includes(name) ? unbearable[`kill ${kind}`] : undefined;
+  const ofSameKind = KILLING_ALIKE.includes(name) ? unbearable[`kill/${kind}`] : undefined;
   const ofAnyKill = kindNeeds?.[kind]?.includes('kill') === true ? unbearable['kill'] : undefined;
   const why = ofSameKind ?? ofAnyKill;
   return why === undefined ? undefined : never(`${name}/${kind}`, 'system', { why });
@@ -258,7 +258,7 @@ function fragileLinksRule(nemesis: Nemesis, { system }: Circumstances): Rule | u
   const { name, insideOperations, steers } = nemesis;
   if (!isBuiltInNemesis(name) || harmOf(nemesis).part !== 'links') return undefined;
   const { unbearable = {}, onlyIfNamed = {} } = system;
-  const ofCut = Object.entries(unbearable).find(([fault]) => fault.startsWith('partition '))?.[1];
+  const ofCut = Object.entries(unbearable).find(([fault]) => fault.startsWith('partition/'))?.[1];
   const ofDelay = unbearable['slow'] ?? onlyIfNamed['slow'];
   // A race makes cuts of every shape.
   if (steers === true && ofCut !== undefined) return ifNamed(name, 'system', ofCut);
@@ -334,10 +334,8 @@ function declaredRules(name: string, { system, spared }: Circumstances): readonl
   for (const kind of spared) {
     if (kind.fault.startsWith(`${name}/`)) rules.set(kind.fault, { ...kind, cause: 'deployment' });
   }
-  for (const [key, why] of Object.entries(system.unbearable ?? {})) {
-    if (!key.startsWith(`${name} `)) continue;
-    const fault = `${name}/${key.slice(name.length + 1)}`;
-    rules.set(fault, never(fault, 'system', { why }));
+  for (const [fault, why] of Object.entries(system.unbearable ?? {})) {
+    if (fault.startsWith(`${name}/`)) rules.set(fault, never(fault, 'system', { why }));
   }
   return [...rules.values()];
 }
@@ -359,7 +357,7 @@ function fileErrorRule(name: string, circumstances: Circumstances): Rule | undef
   if (obstacle !== undefined) return never(FILE_ERROR, 'layer', obstacle);
   // It brings the same errors as these kinds.
   const { unbearable = {} } = circumstances.system;
-  const why = unbearable['disk full-disk'] ?? unbearable['disk fsync-error'];
+  const why = unbearable['disk/full-disk'] ?? unbearable['disk/fsync-error'];
   return why === undefined ? undefined : never(FILE_ERROR, 'system', { why });
 }
 

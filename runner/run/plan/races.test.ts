@@ -88,7 +88,7 @@ describe('steered rounds on real nodes', () => {
     expect([racesWith(['partition'], 'seesaw'), racesWith(['kill'], 'comeback')]).toEqual([['seesaw'], ['comeback']]);
   });
 
-  it.each([{ onlyIfNamed: { kill: 'it forgets' } }, { unbearable: { 'kill majority': 'no' } }, { durable: false }])(
+  it.each([{ onlyIfNamed: { kill: 'it forgets' } }, { unbearable: { 'kill/majority': 'no' } }, { durable: false }])(
     'kill no node of a system with %j',
     (adapter) =>
       expect(racesOf(scheduleOf(adapter)).toSorted()).toEqual(['half-repaired', 'seesaw', 'stale-acks', 'stale-votes']),
