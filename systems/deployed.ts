@@ -199,7 +199,7 @@ async function areGone({ cluster }: Run): Promise<boolean> {
   return reasons.every((reason) => reason !== undefined);
 }
 
-/** Turns the answer that `inspect` stored into `survivesPower`. The plans of earlier versions have none. */
+/** Turns the answer that `inspect` stored, if any, into `survivesPower`. */
 export function storedSurvival({
   survivesPower: answer,
 }: Readonly<Record<string, unknown>>): Pick<System, 'survivesPower'> {

@@ -24,7 +24,7 @@ export interface Earned {
   readonly details: { readonly failoverEvidence: string; readonly uncounted: Readonly<Record<number, string>> };
 }
 
-/** Returns undefined if the plan does not say what to expect: older runs keep the verdict that they had. */
+/** Returns undefined if the plan has no `timing`, because nothing then says what to expect of a failover. */
 export function earned(
   history: History,
   all: readonly RecordedFault[],

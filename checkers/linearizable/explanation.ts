@@ -19,7 +19,7 @@ export interface Explained {
   readonly key?: Key;
   readonly model: string;
   readonly message: string;
-  /** The brief of the same finding; absent in runs of older versions. */
+  /** The brief of the same finding, if it has one. */
   readonly brief?: string;
   /** The conflicting operations and their neighbors, in order of invocation. */
   readonly operations: readonly ExplainedOperation[];

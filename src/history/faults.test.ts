@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { NEMESES } from '../../nemeses/index.js';
 import { CAPABILITIES } from '../control/capability.js';
 import { faultNote, faultsOf, pairFaults } from './faults.js';
-import { HARMS, TRAITS_OF_OLD_RUNS, traitsOf } from './harm.js';
+import { HARMS, USUAL_TRAITS, traitsOf } from './harm.js';
 import { History } from './history.js';
 import type { Op, Operation } from './op.js';
 
@@ -74,7 +74,7 @@ it('knows the harm of every capability', () => {
 });
 
 it('describes the nemeses of old runs as they describe themselves', () => {
-  expect(traitsOf(NEMESES)).toMatchObject(TRAITS_OF_OLD_RUNS);
+  expect(traitsOf(NEMESES)).toMatchObject(USUAL_TRAITS);
 });
 
 it.each([

@@ -143,7 +143,7 @@ const footprint: NonNullable<DeployedSystem['footprint']> = (id, plan) => {
     bucket === undefined
       ? `to a new bucket, ${namespaceOf({ id })}, and removes it afterward`
       : `under ${namespaceOf({ id })}/ in the bucket ${bucket}, and removes that afterward`;
-  const hasBudget = plan !== undefined && mayCostMoney({ provider: plan.cluster, ownership: plan.ownership });
+  const hasBudget = plan !== undefined && mayCostMoney(plan);
   return hasBudget ? `${place}. ${budgetSentence(plan)}` : place;
 };
 

@@ -105,9 +105,9 @@ export function transactionParts(
         ...forKinds(LOSSES, loss),
       };
     },
-    conditions: (run, provider) => {
+    conditions: (run) => {
       const setup = setupOf(usual, run.workload, run.systemOptions);
-      const mode = hasAsyncCommits(setup, failover, run, { provider, ownership: run.ownership });
+      const mode = hasAsyncCommits(setup, failover, run, { ownership: run.ownership });
       if (setup === undefined) return undefined;
       if (mode === false) return conditionsOf(setup, usual);
       return `${conditionsOf(setup, usual)}\n${ASYNC_COMMITS}${mode === 'flushed' ? FLUSHED : ''}`;

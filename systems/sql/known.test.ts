@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { ownershipOn } from '../../runner/registry/cluster-facts.js';
 import { realClock, type Node, type Run } from '../../src/index.js';
 import * as mysql from '../mariadb/known.js';
 import * as postgres from '../postgres/known.js';
@@ -187,7 +188,11 @@ it.each([
   const dialect = { ...postgres.POSTGRES.dialect, driver: async () => async () => sql };
   const database = knownSqlDatabase({ ...postgres.POSTGRES, dialect });
   const { client } = database.system({ summary: '', settings: { account: 0 } }, () => false);
-  const run = { id: 'fl-1', clock: realClock(), cluster: { provider, nodes: nodesWith([{}]) } } as unknown as Run;
+  const run = {
+    id: 'fl-1',
+    clock: realClock(),
+    cluster: { provider, ownership: ownershipOn(provider), nodes: nodesWith([{}]) },
+  } as unknown as Run;
   const refusal = await client.setup?.(run, new AbortController().signal).catch(String);
   expect(isCreated ? 'created' : refusal).toContain(expected);
 });

@@ -40,9 +40,9 @@ export interface Settings extends Omit<Topology, 'summary' | 'clusterRisk'> {
   readonly durable: boolean;
   /** Whether anything seems able to promote a replica. A client file can overrule this guess. */
   readonly failover: boolean;
-  /** How transactions run without options. The plans of older versions lack it. */
+  /** How transactions run without options, if the inspection recorded that. */
   readonly transactions?: Setup;
-  /** Absent in the plans of older versions, and if a node would not come back. */
+  /** Absent if the inspection has no answer, as when a node would not come back. */
   readonly survivesPower?: true | string;
   /** If even a kill loses commits, the setting that prevents it, as a sentence. */
   readonly crashCure?: string;

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { REMOTE_NODES } from '../../src/control/ownership.js';
 import { defineClient, failed, realClock, within, type FaultlineError, type Node, type Run } from '../../src/index.js';
 import { logResult } from '../../src/plugin/log-results.js';
 import { workloads } from '../../runner/registry/built-ins.js';
@@ -28,7 +29,7 @@ function runOf(exports: Exports, more: Partial<Run> = {}) {
   const system = { ports: ['client'], recoveryMs: 20, client };
   const parts = {
     id: 'run1',
-    cluster: { nodes: NODES, provider: 'at' },
+    cluster: { nodes: NODES, provider: 'at', ownership: REMOTE_NODES },
     system,
     workload: names[0],
     clock,

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import { connect as dial, type AddressInfo, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ownershipOn } from '../../runner/registry/cluster-facts.js';
 import {
   failed,
   isRefusal,
@@ -54,7 +55,7 @@ async function runOf(exports: Exports, { shared = true, provider = 'attach' } = 
   const nodes = [first, second].map(nodeAt);
   learnSecretsOfNodes(nodes);
   const parts = {
-    cluster: { nodes, provider, unexpectedExits: () => [] },
+    cluster: { nodes, provider, ownership: ownershipOn(provider), unexpectedExits: () => [] },
     system: { ports: ['client'], recoveryMs: 20 },
     workload: system.workloads[0],
     nemeses: [],
@@ -77,7 +78,7 @@ async function runOf(exports: Exports, { shared = true, provider = 'attach' } = 
       const instance = { ...node.instance, hasClients: i === index, isImplied: true };
       return { name: node.name, endpoint: (port: string) => node.endpoint(port), instance };
     });
-    const cluster = { provider, nodes: index === undefined ? nodes : views };
+    const cluster = { provider, ownership: ownershipOn(provider), nodes: index === undefined ? nodes : views };
     return tryFile(file, { ...run, id: `trial${index}`, cluster } as unknown as Run, run.id, within(60_000));
   };
   return {

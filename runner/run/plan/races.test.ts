@@ -36,7 +36,7 @@ describe('steered rounds on real nodes', () => {
     const early = plan.rounds?.filter(({ owed }) => owed) ?? [];
     expect(racesOf({ rounds: early }).toSorted()).toEqual(['second-winner', 'stale-votes']);
     expect(early.filter(isRace).map(({ optional }) => optional)).toEqual([true, true]);
-    expect([plan.racesNote, plan.nemesisTraits?.['race']?.needs]).toEqual([undefined, ['links']]);
+    expect([plan.racesNote, plan.nemesisTraits['race']?.needs]).toEqual([undefined, ['links']]);
   });
 
   it('get a round that is never skipped if --nemesis names them beside others', () => {
