@@ -73,7 +73,6 @@ export {
   type ClientParts,
   type WrittenValue,
 } from './plugin/define-client.js';
-export { defineCommandClient, type CommandClientParts } from './plugin/command-client.js';
 export { failed, neverConnected } from './plugin/client-errors.js';
 export * from './options/define-suite.js';
 export * from './plugin/reach.js';

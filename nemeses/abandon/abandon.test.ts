@@ -82,11 +82,6 @@ describe('in virtual time', () => {
     expect([abandoned, end.effect.observed]).toEqual([[], false]);
   });
 
-  it('gives a slow client program the time to start', async () => {
-    const { abandoned } = await play(100, 5, {}, { system: { client: { startMs: () => 2400 } } });
-    expect(abandoned).toHaveLength(3);
-  });
-
   it('keeps half of the clients working, and spares a write that outlasts the fault', async () => {
     const clock = testClock();
     const fault = await begin({ clock });

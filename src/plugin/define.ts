@@ -70,11 +70,6 @@ const FORM = z
 
 const JUDGES = z.enum(['safety', 'liveness', 'coverage']);
 
-/** Whether a client is a program that lists `status` among its operations. */
-function asksProgram({ command, operations }: Readonly<Record<string, unknown>>): boolean {
-  return command !== undefined && Array.isArray(operations) && operations.includes('status');
-}
-
 /** The fields that are validated at run time for each kind of plug-in. The rest is left to the type checker. */
 const SHAPES = {
   system: z
@@ -104,13 +99,10 @@ const SHAPES = {
       ...LOG_PATTERN_FIELDS,
       client: z.looseObject({ open: METHOD, setupMs: z.number().positive().or(z.literal(Infinity)).optional() }),
     })
-    .refine(
-      ({ oneLeaderPerTerm, status, client }) => !oneLeaderPerTerm || status !== undefined || asksProgram(client),
-      {
-        path: ['oneLeaderPerTerm'],
-        error: 'it needs status',
-      },
-    )
+    .refine(({ oneLeaderPerTerm, status }) => !oneLeaderPerTerm || status !== undefined, {
+      path: ['oneLeaderPerTerm'],
+      error: 'it needs status',
+    })
     .refine(({ survivesOneLoss, settled }) => survivesOneLoss !== true || settled !== undefined, {
       path: ['survivesOneLoss'],
       error: 'it needs settled',

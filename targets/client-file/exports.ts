@@ -1,8 +1,5 @@
-import { existsSync } from 'node:fs';
-import { dirname, extname, resolve } from 'node:path';
 import type { ServiceChoice } from '../../src/control/deployment.js';
 import type { Admin } from '../../src/plugin/admin.js';
-import type { CommandLine } from '../../src/plugin/define-system.js';
 import { kindOf } from '../../src/plugin/kinds.js';
 import type { LogPatterns } from '../../src/plugin/log-patterns.js';
 import type { System } from '../../src/plugin/system.js';
@@ -23,7 +20,7 @@ import { readSettings, type Settings } from './settings.js';
 import { splitOwnNodes, type OwnNodes } from './start.js';
 import { statusExport, type StatusExport } from './status-export.js';
 import { tiersExport } from './tiers-export.js';
-import { listedOperations, refuseMisspelled, workloadsOf } from './workloads.js';
+import { refuseMisspelled, workloadsOf } from './workloads.js';
 
 /** The validated exports of a client file. */
 export interface ClientFile {
@@ -33,11 +30,7 @@ export interface ClientFile {
   readonly workloads: Readonly<Record<string, Functions>>;
   /** Set if the file is a program in another language, for whose exports these stand in. */
   readonly program?: Program;
-  /** The program that a JavaScript file names, of which each client gets a process. */
-  readonly command: CommandLine | undefined;
   readonly ownNodes: OwnNodes | undefined;
-  /** The operations that the program of `command` knows, if the file lists them. */
-  readonly operations: readonly string[] | undefined;
   readonly primary: string | UserFunction | undefined;
   readonly ready: UserFunction | undefined;
   /** The HTTP statuses that are no errors, because the function of that name deals with them. */
@@ -77,22 +70,25 @@ export interface ClientFile {
 }
 
 const SERVICE_SETTINGS = ['nodes', 'withoutClients', 'leaveOut', 'alsoStart', 'internet', 'mayReach'];
+const NAME_THE_PROGRAM =
+  'Let the program serve its functions with a helper from examples/programs, move the settings there, and name it ' +
+  'with --client. docs/guide/other-languages.md shows how.';
 
 /** Validates a module's exports. Throws a usage error that says what to change. */
 export function readExports(path: string, module: Exports): ClientFile {
   if (Object.values(module).some((value) => kindOf(value) === 'system'))
     throw mistake('it defines a whole system', `Use --plugin ${path} with --system instead of --client.`);
   const members = withGroupNames(membersOf(module), (value, { operations }) => hasAny(value, operations));
+  if (members['command'] !== undefined) throw mistake('a client file cannot export command', NAME_THE_PROGRAM);
   const { own: ownNodes, others: exports } = splitOwnNodes(path, members);
   refuseMisspelled(exports);
   const settings = readSettings(exports);
   const clientless = clientlessExports(exports, settings);
   const isOnlySettings = Object.keys(exports).every((key) => key in clientless || key === 'default');
   const keepsKnownClient = isOnlySettings && Object.keys(clientless).length > 0;
-  const available = keepsKnownClient ? {} : workloadsOf(exports, settings.command !== undefined);
+  const available = keepsKnownClient ? {} : workloadsOf(exports);
   const promises = promisesOf(settings, available);
-  const command = settings.command && commandNextTo(path, settings.command);
-  const status = statusExport(exports, command, isOnlySettings);
+  const status = statusExport(exports, isOnlySettings);
   const ownExports = withoutOperations(exports, available);
   const controls = controlsExport(ownExports);
   refuseUnusable(ownExports);
@@ -102,9 +98,7 @@ export function readExports(path: string, module: Exports): ClientFile {
     path,
     choice: { ...choiceOf(settings), ...defined({ tiers: tiersExport(exports) }) },
     workloads: available,
-    command,
     ownNodes,
-    operations: command && listedOperations(exports),
     primary: settings.primary,
     ready: settings.ready,
     handledStatuses: handledStatusesOf(settings, available),
@@ -204,14 +198,4 @@ function isAbout(promise: string, workload: string, hasPrimary: boolean): boolea
   // A workload to which the promise does not apply can still test the primary.
   if (hasPrimary || isDelivery(promise)) return canPromise(workload, promise);
   return true;
-}
-
-/** Resolves the words of a command that name files next to the client file. */
-function commandNextTo(path: string, [program, ...words]: CommandLine): CommandLine {
-  const resolved = (word: string): string => {
-    const file = resolve(dirname(path), word);
-    const looksLikeFile = extname(word) !== '' || word.includes('/');
-    return looksLikeFile && existsSync(file) ? file : word;
-  };
-  return [resolved(program), ...words.map(resolved)];
 }

@@ -25,7 +25,6 @@ const SETTINGS = z
     primary: z.union([name, callable]),
     ready: callable,
     promise: z.union([name, z.record(name, name)]),
-    command: z.tuple([name], z.string()),
     handledStatuses: z.record(name, z.array(z.int().refine(mayBeHandled))),
     trustClient: z.boolean(),
     // The longest list of the smallest texts needs this much.
@@ -86,12 +85,6 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
     meaning:
       'The largest value that the system accepts, at least 2,500. `register` and `list-append` then write [text of ' +
       'many sizes](../guide/your-own-system.md#large-values) instead of numbers.',
-  },
-  command: {
-    example: "['python3', 'client.py']",
-    meaning:
-      'A program that performs the operations, with [one process for each client](../guide/other-languages.md#one-' +
-      'process-for-each-client). Choose its workload with `--workload`.',
   },
   nodes: { example: "['db1', 'db2']", meaning: 'The services that clients connect to, unless `--service` is given.' },
   withoutClients: { example: "['sentinel']", meaning: 'Services that get faults but no clients.' },

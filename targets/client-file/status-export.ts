@@ -1,5 +1,4 @@
 import { distance } from 'fastest-levenshtein';
-import type { CommandLine } from '../../src/plugin/define-system.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { mistake, show } from './mistake.js';
 import { tiersExport } from './tiers-export.js';
@@ -11,9 +10,9 @@ const SYNONYMS = /^(?:get|node|raft)_?status$/i;
 
 type Ask = (...args: unknown[]) => unknown;
 
-/** Where a client file's status comes from: a function, or its program. */
+/** A client file's `status`. */
 export interface StatusSource {
-  readonly ask: Ask | CommandLine;
+  readonly ask: Ask;
   readonly oneLeaderPerTerm: boolean;
   /** False if the function may be a helper that happens to have this name. It is then ignored if it does not work. */
   readonly isCertain: boolean;
@@ -31,17 +30,11 @@ export interface StatusExport {
  * Finds a file's `status`. Files may use that name for something of their own, so a function counts only if it takes a
  * node, or if nothing else can be meant. For the same reason, a likely typo is only a warning.
  */
-export function statusExport(
-  exports: Readonly<Record<string, unknown>>,
-  command: CommandLine | undefined,
-  isAlone: boolean,
-): StatusExport {
-  const { status, operations, oneLeaderPerTerm } = exports;
+export function statusExport(exports: Readonly<Record<string, unknown>>, isAlone: boolean): StatusExport {
+  const { status, oneLeaderPerTerm } = exports;
   if (isWorkloadOperation('status') && oneLeaderPerTerm === undefined) return {};
   const tiered = Object.values(tiersExport(exports) ?? {}).flat();
   const declared = { oneLeaderPerTerm: oneLeaderPerTerm === true, tiered };
-  const isListed = Array.isArray(operations) && operations.includes('status');
-  if (command !== undefined && isListed) return { source: { ask: command, isCertain: true, ...declared } };
   if (typeof status !== 'function') return withoutStatus(exports);
   const isCertain = isAlone || oneLeaderPerTerm !== undefined;
   if (isCertain || takesNode(status)) return { source: { ask: status as Ask, isCertain, ...declared } };

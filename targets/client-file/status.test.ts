@@ -1,15 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import {
-  defineCommandClient,
-  defineSystem,
-  EXIT,
-  realClock,
-  within,
-  type Node,
-  type Run,
-  type System,
-} from '../../src/index.js';
-import { withProgramStatus } from '../adapter/program-status.js';
+import { EXIT, realClock, within, type Node, type Run, type System } from '../../src/index.js';
 import { readExports } from './exports.js';
 import type { FileNode } from './nodes.js';
 import { FileStatus } from './status.js';
@@ -221,54 +211,5 @@ describe('an export that is not meant as the status', () => {
     [{ oneLeaderPerterm: true, status }, 'Did you mean oneLeaderPerTerm?'],
   ])('is refused beside oneLeaderPerTerm: %o', (exports, text) => {
     expect(() => readExports('client.mjs', { ...operations, ...exports })).toThrow(text);
-  });
-});
-
-describe('a client program', () => {
-  /** It counts its calls in `commit`, and fails at the fourth. */
-  const PROGRAM = `let node, commit = 0;
-    require('readline').createInterface(process.stdin).on('line', (line) => {
-      const { id, f, ...call } = JSON.parse(line);
-      if (f === 'open') node = call.node;
-      else commit++;
-      const value = { role: node === 'n2' ? 'leader' : 'follower', term: 4, gauges: { commit } };
-      console.log(JSON.stringify(commit === 4 ? { id, type: 'info', error: 'lost' } : { id, type: 'ok', value }));
-    })`;
-
-  it('answers overlapping calls in turn, and is replaced after an error', async () => {
-    const exports = { command: [process.execPath, '-e', PROGRAM], operations: ['read', 'write', 'status'] };
-    expect(readExports('client.mjs', exports).operations).toEqual(['read', 'write']);
-    const { setup, ask, leaders } = runOf(exports);
-    await setup();
-    expect((await Promise.all([ask(), ask()])).map((each) => each?.gauges?.['commit'])).toEqual([2, 3]);
-    await expect(ask()).rejects.toThrow('status failed at db1: lost');
-    expect((await ask())?.gauges).toEqual({ commit: 1 });
-    expect(await leaders()).toEqual(['n2']);
-  });
-
-  const adapter = (listed: readonly string[], more: object = {}): System =>
-    withProgramStatus(
-      defineSystem({
-        name: 'db',
-        workloads: ['register'],
-        start: () => ['db'],
-        client: defineCommandClient({ command: [process.execPath, '-e', PROGRAM], operations: listed }),
-        ...more,
-      }),
-    );
-
-  it('answers for an adapter too', async () => {
-    const system = adapter(['read', 'write', 'status'], { oneLeaderPerTerm: true });
-    const run = { system, cluster: { nodes }, clock: realClock(), log: () => undefined } as unknown as Run;
-    onTestFinished(async () => system.client.teardown?.(run));
-    expect(await system.primaries?.(run, soon())).toEqual(['n2']);
-    expect(system).toMatchObject({ oneLeaderPerTerm: true, client: { operations: ['read', 'write'] } });
-  });
-
-  it('is not asked if an adapter does not list status, or has its own', async () => {
-    expect(adapter(['read', 'write'])).not.toHaveProperty('status');
-    expect(() => adapter(['read', 'write'], { oneLeaderPerTerm: true })).toThrow('it needs status');
-    const own = adapter(['read', 'write', 'status'], { status: () => ({ role: 'own' }) });
-    expect(await own.status?.(nodes[0], {} as Run, soon())).toEqual({ role: 'own' });
   });
 });

@@ -11,14 +11,14 @@ import { mistake } from './mistake.js';
 import { clientPortOf, fileNode } from './nodes.js';
 import { readAnswer } from './status-answer.js';
 import type { StatusSource } from './status-export.js';
-import { CALL_MS, START_MS, StatusProgram } from './status-program.js';
 import { requireAnswers, requireAnswersByTier, requireLeaders, type Reply } from './status-trial.js';
 import { Watch } from './watch.js';
 
 /** The trial comes after the first writes, so there has been time for an election. */
 const TRIAL_MS = 5000;
+const CALL_MS = 2000;
 const RETRY_MS = 250;
-/** How long a node that has never had a status is left alone after an error. Each error costs a program its process. */
+/** How long a node that has never had a status is left alone after an error. */
 const REST_NS = 5 * NS_PER_S;
 const FORM =
   "Return the node's own view, such as { role: 'leader', term: 3, gauges: { commit: 120 } }, or one for each of its " +
@@ -35,7 +35,6 @@ export class FileStatus {
   readonly #withGroups = new WeakSet<Run['cluster']>();
   readonly #answered = new WeakSet<Node>();
   readonly #restsUntilNs = new WeakMap<Node, number>();
-  readonly #programs = new WeakMap<Node, StatusProgram>();
 
   constructor(
     private readonly path: string,
@@ -66,10 +65,7 @@ export class FileStatus {
         await client.setup?.(run, signal);
         await this.#tryOut(run, signal);
       },
-      teardown: async (run) => {
-        await Promise.all(run.cluster.nodes.map(async (node) => this.#programs.get(node)?.end()));
-        await client.teardown?.(run);
-      },
+      teardown: async (run) => client.teardown?.(run),
     };
   }
 
@@ -142,9 +138,8 @@ export class FileStatus {
   }
 
   #repliesOf(nodes: readonly Node[], run: Run, signal: AbortSignal): Promise<Reply[]> {
-    const limitMs = typeof this.source.ask === 'function' ? CALL_MS : START_MS;
     const replyOf = (node: Node): Promise<Reply> =>
-      this.#call(node, run, run.clock.within(limitMs, signal)).then(
+      this.#call(node, run, run.clock.within(CALL_MS, signal)).then(
         (status) => ({ node, status }),
         (error: unknown) => ({ node, error }),
       );
@@ -154,10 +149,6 @@ export class FileStatus {
   #ask(node: Node, run: Run, signal: AbortSignal): Promise<unknown> {
     const { ask } = this.source;
     // A driver's late errors are to be expected while nodes are down.
-    if (typeof ask === 'function')
-      return new Watch(() => undefined).run(() => ask(fileNode(node, clientPortOf(run.system)), signal));
-    const program = this.#programs.get(node) ?? new StatusProgram(ask, node, run);
-    this.#programs.set(node, program);
-    return program.ask(signal);
+    return new Watch(() => undefined).run(() => ask(fileNode(node, clientPortOf(run.system)), signal));
   }
 }

@@ -136,7 +136,7 @@ describe('the exports', () => {
     [{ register: { read: forgetful, write } }, 'read has no return statement'],
     [{ read, write, port: 'db' }, 'export const port = 5432'],
     [{ read, write, promise: 'monotonic-read' }, 'Did you mean monotonic-reads?'],
-    [{ command: 'python3 client.py' }, "['python3', 'client.py']"],
+    [{ command: ['python3', 'client.py'], operations: ['read', 'write'] }, 'name it with --client'],
     [{ default: class {} }, 'export default { read, write }'],
   ])('refuses %o', async (exports, text) => {
     expect(await complaint(() => readExports(FILE, exports))).toContain(text);

@@ -6,7 +6,6 @@ import { READ_REPLICA } from '../../src/history/replicas.js';
 import type { OperationForm, Workload } from '../../src/plugin/workload.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { isLevel, isTimeless } from '../../runner/registry/promises.js';
-import { lookUp } from '../../runner/shared/suggest.js';
 import { hasAny, identifierOf, membersOf, type Exports, type Functions, type UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
 import { SETTING_ROWS } from './settings.js';
@@ -44,17 +43,12 @@ const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Returns the operations and hooks of each workload that the file implements. Throws a usage error if it has none. */
-export function workloadsOf(exports: Exports, hasCommand: boolean): Readonly<Record<string, Functions>> {
+export function workloadsOf(exports: Exports): Readonly<Record<string, Functions>> {
   const candidates = candidatesFor(exports);
   // A file exports a workload's operations either in a group that is named after it, or flat, at the top level.
   const grouped = candidates.filter((workload) => isRecord(exports[workload.name]));
   const isExported = (f: string): boolean => typeof exports[f] === 'function';
   const flat = candidates.filter((workload) => !grouped.includes(workload) && requiredBy(workload).every(isExported));
-  if (hasCommand) {
-    if (grouped.length + flat.length > 0)
-      throw mistake('it exports both command and operations', 'Remove one or the other.');
-    return workloadsOfProgram(exports);
-  }
   refuseAmbiguous(flat);
   // With a group, the functions that it contains may also be exported.
   const standalone = flat.filter((workload) => !grouped.some((group) => isSubset(workload, group)));
@@ -72,23 +66,6 @@ function candidatesFor(exports: Exports): readonly Workload[] {
   return Object.values(workloads).filter(
     ({ name, operations, onlyIfGrouped = false }) => !onlyIfGrouped || hasAny(exports[name], operations),
   );
-}
-
-/** A program performs the operations, so the file contributes only hooks. */
-function workloadsOfProgram(exports: Exports): Readonly<Record<string, Functions>> {
-  const listed = listedOperations(exports);
-  const isSupported = (f: string): boolean => listed === undefined || listed.includes(f);
-  const supported = Object.values(workloads).filter((workload) => requiredBy(workload).every(isSupported));
-  if (supported.length === 0) throw mistake('operations has too few names for any workload', 'List all that it knows.');
-  return Object.fromEntries(supported.map((workload) => [workload.name, functionsOf(exports, hooksOf(workload))]));
-}
-
-/** The operations that the file lists for its program, without `status`. Throws a usage error for an unknown one. */
-export function listedOperations({ operations: list }: Exports): readonly string[] | undefined {
-  if (!Array.isArray(list)) return undefined;
-  const known = Object.fromEntries(Object.values(workloads).flatMap(({ operations }) => Object.entries(operations)));
-  for (const f of list) lookUp('operation', String(f), { ...known, status: true });
-  return (list as readonly string[]).filter((f) => f in known);
 }
 
 /** One function cannot return the results of two workloads. */

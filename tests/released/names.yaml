@@ -3,7 +3,7 @@ exports:
   faultline: CAPABILITIES EXIT FaultlineError History HttpClient LINK_MODES LONGEST_FAULT NS_PER_MS NS_PER_S
     OUTCOME RUN_MATTERS Random STOP_SIGNALS TableBuilder ValueTable aimAtLeader announcedBy anyInForce
     assertModel bridge canonical chooseTargets clientNodes commonestError completeGrudge deafenFirst
-    defineChecker defineClient defineCluster defineCommandClient defineModel defineNemesis defineSuite
+    defineChecker defineClient defineCluster defineModel defineNemesis defineSuite
     defineSystem defineWorkload detourWords exchangerFor explore exploreToEnd failed faultsOf gen grudgeFaults
     grudgeRecord halves hashString hears heeding isClientOp isNamedClient isNumber isRecord isUsageError
     isolateFirst kindHit kindsOn labelOf leaderLimitMs leastLoadMs leastNodes majoritiesRing majoritySize

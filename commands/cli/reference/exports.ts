@@ -30,7 +30,6 @@ const OTHER_EXPORTS = {
   members: '[Removes and adds members](#members).',
   admin: 'The result of `defineAdmin`: calls that run during the load, such as moving a shard.',
   tiers: "The tiers and their services, which all become nodes: `{ gateway: ['s3a', 's3b'] }`.",
-  operations: 'The names of the operations that the program of `command` knows.',
   extraSteps: "With `['pause']`, `txn` also gets the step `['pause', null, ms]`, and must then wait that long.",
 };
 

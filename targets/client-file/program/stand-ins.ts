@@ -4,7 +4,6 @@ import { isRecord } from '../../../src/history/is-record.js';
 import { defineAdmin, type AdminCall } from '../../../src/plugin/admin.js';
 import type { Run } from '../../../src/plugin/system.js';
 import type { Exports, UserFunction } from '../members.js';
-import { mistake } from '../mistake.js';
 import type { FileNode } from '../nodes.js';
 import { nodeToStart, uploadTo } from './own-nodes.js';
 import type { ProgramProcess } from './process.js';
@@ -30,11 +29,10 @@ class RemoteConnection {
   }
 }
 
-/** Throws a usage error for an export that a program cannot have. */
+/** Returns a function for each function of the program, beside its settings. */
 export function standInsFor(program: Program, { functions, settings }: Description): Exports {
   const standIns = Object.entries(functions).map(([name, count]) => [name, standIn(program, name, count)] as const);
   const exports = grouped([...Object.entries(settings), ...standIns.filter(([name]) => lastPart(name) !== 'close')]);
-  if ('command' in exports) throw mistake('a program cannot export command', 'Export the operations themselves.');
   const { admin } = exports;
   return isRecord(admin) ? { ...exports, admin: adminOf(admin) } : exports;
 }
