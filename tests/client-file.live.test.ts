@@ -130,10 +130,9 @@ it.each([
   ['export const failover = false;', { failover: false }],
   ["export const primary = 'n1';", { failover: false }],
   ["export const primary = 'n1', failover = true;", { failover: true }],
-  ['export function failover() {}', { failover: undefined }],
 ])(
   'takes the timing from %s',
-  async (line, { detectionMs, failover }: { detectionMs?: number; failover?: boolean | undefined }) => {
+  async (line, { detectionMs, failover }: { detectionMs?: number; failover?: boolean }) => {
     const client = file(`timing-${line.replace(/\W/g, '')}.mjs`, `${FUNCTIONS} export { read, write }; ${line}`);
     const { out, err } = await run(['plan', '--system', 'paxos', '--client', client, '--nemesis', 'pause', '--json']);
     const declared = detectionMs === undefined ? { by: 'electionTimeoutMs' } : { by: 'detectionMs', ms: detectionMs };

@@ -108,8 +108,6 @@ export const planSchema = z.object({
   ownership: ownershipSchema,
   /** The tiers that an adapter declares. Ask `tiersOf`, which also knows those of a deployment. */
   tiers: z.array(tierSchema).readonly().exactOptional(),
-  /** Why the adapter's function `tier` was ignored. */
-  tiersNote: z.string().exactOptional(),
   /** The deployment did not start, so nothing was planned: the nodes, workload and times are placeholders. */
   unstarted: z.boolean().exactOptional(),
   systemOptions: z.record(z.string(), z.unknown()),

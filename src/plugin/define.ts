@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { STOP_SIGNALS } from '../control/cluster.js';
 import { FaultlineError } from '../errors.js';
 import { capitalized } from '../text.js';
+import { isAdmin } from './admin.js';
 import type { Checker } from './checker.js';
 import type { Workload } from './workload.js';
 import { marked, type PluginKind, type PluginKinds } from './kinds.js';
@@ -39,6 +40,8 @@ const OPTIONAL = z
       error: ({ input }) => `expected true, a reason or a function, but got ${JSON.stringify(input)}`,
     }),
     appendOnlyFiles: METHOD,
+    tier: METHOD,
+    admin: z.custom(isAdmin, 'expected the result of defineAdmin({ ... })'),
   })
   .partial().shape;
 const PORT = z.int('expected a port from 1 to 65535').min(1).max(65_535);
@@ -82,6 +85,9 @@ const SHAPES = {
       workloadsIfNamed: TEXTS.optional(),
       start: METHOD,
       ready: METHOD,
+      nodes: z.int().positive().optional(),
+      image: z.string().optional(),
+      packages: TEXTS.optional(),
       stopSignal: z.enum(STOP_SIGNALS).optional(),
       startMs: SPAN,
       detectionMs: SPAN,

@@ -64,8 +64,7 @@ describe('the exports', () => {
   const f = (): null => null;
   it.each<[Exports, string[]]>([
     [{ read: f, write: f, send: f, poll: f, commit: f, create: 5, ack: f, nack: f, pack: f }, ['register']],
-    [{ enqueue: f, dequeue: f, drain: f, back: f, create: 'helper' }, ['queue']],
-    [{ enqueue: f, dequeue: f, drain: f, ack: 'all', nack: false }, ['queue']],
+    [{ enqueue: f, dequeue: f, drain: f, back: f, create: f }, ['queue']],
     [{ enqueue: f, dequeue: f, drain: f, send: f, commit: f, log: { send: f, poll: f } }, ['queue', 'log']],
   ])('%o have the workloads %o', (exports, names) => {
     expect(systemOf(readExports('client.mjs', exports)).workloads).toEqual(names);
@@ -73,6 +72,8 @@ describe('the exports', () => {
 
   it.each<[Exports, string]>([
     [{ send: f, poll: f }, 'only a group chooses the workload log'],
+    [{ enqueue: f, dequeue: f, drain: f, ack: 'all' }, 'not a function'],
+    [{ enqueue: f, dequeue: f, drain: f, create: 'a table' }, 'not a function'],
     [{ log: { send: f } }, 'log also needs poll'],
     [{ log: { send: f, poll: f, txn: f } }, 'log also needs join'],
     [{ log: { send: f, poll: f, seek: f } }, 'Did you mean assign?'],

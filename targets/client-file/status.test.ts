@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { EXIT, realClock, within, type Node, type Run, type System } from '../../src/index.js';
 import { readExports } from './exports.js';
 import type { FileNode } from './nodes.js';
@@ -18,8 +18,8 @@ const nodes = [1, 2, 3].map((n) => {
 /** Adds the status of a file to a system that has these parts. */
 function runOf(exports: Exports, parts: Partial<System> = {}, more: object = {}) {
   const file = readExports('client.mjs', exports);
-  if (file.status.source === undefined) throw new Error('the file has no status');
-  const status = new FileStatus(file.path, file.status.source, file.primary !== undefined);
+  if (file.status === undefined) throw new Error('the file has no status');
+  const status = new FileStatus(file.path, file.status, file.primary !== undefined);
   const system = status.addTo({ name: 'db', ports: ['client'], recoveryMs: 1, client: {}, ...parts } as System);
   const run = { system, cluster: { nodes }, clock: realClock(), log: () => undefined, ...more } as unknown as Run;
   onTestFinished(async () => system.client.teardown?.(run));
@@ -110,7 +110,9 @@ describe('the trial of status', () => {
     [({ port }) => (port === 7003 ? Promise.reject(new Error('404')) : shards({ port })), 'status failed at db3: 404'],
     [() => Promise.reject(new Error('wrong password')), 'status failed at db1: wrong password'],
   ])('refuses %s', async (ask, text) => {
-    await expect(runOf({ ...operations, status: ask, oneLeaderPerTerm: true }).setup()).rejects.toMatchObject({
+    await expect(
+      runOf({ ...operations, status: ask, ...(text.includes('no term') && { oneLeaderPerTerm: true }) }).setup(),
+    ).rejects.toMatchObject({
       exitCode: EXIT.usage,
       message: expect.stringContaining(text) as unknown,
     });
@@ -135,7 +137,7 @@ describe('a gateway in front of nodes without clients', () => {
       asked.push(node.name);
       return node.name === 'n1' ? atGateway() : atStore(node);
     };
-    const file = { ...operations, ...exports, status: ask, oneLeaderPerTerm: false };
+    const file = { ...operations, ...exports, status: ask };
     return { asked, ...runOf(file, {}, { cluster: { nodes: [gateway, ...stores] }, tiers }) };
   }
 
@@ -149,7 +151,7 @@ describe('a gateway in front of nodes without clients', () => {
     expect(await leaders()).toEqual(['n2']);
   });
 
-  it.each<Exports>([{}, { tiers: { gold: ['alice'] } }, { tiers: 3 }])('is asked alone with %j', async (exports) => {
+  it.each<Exports>([{}, { tiers: { gold: ['elsewhere'] } }])('is asked alone with %j', async (exports) => {
     const { setup, leaders, asked } = behind(() => ({ role: 'leader', groups: 4 }), exports);
     await setup();
     expect(await leaders()).toEqual(['n1']);
@@ -177,30 +179,14 @@ describe('a gateway in front of nodes without clients', () => {
   });
 });
 
-describe('an export that is not meant as the status', () => {
-  const ofResponse = (response: Response) => response.status;
-
-  it.each<[Exports, string | undefined]>([
-    [{ status: 'draft' }, undefined],
-    [{ stats: () => 1 }, undefined],
-    [{ status: ofResponse }, 'ignoring status, because it does not take a node'],
-    [{ getStatus: status }, 'unknown export "getStatus". Did you mean status?'],
-  ])('is accepted: %o', (exports, warning) => {
-    const found = readExports('client.mjs', { ...operations, ...exports }).status;
-    expect(found.source).toBeUndefined();
-    expect(found.warning).toEqual(warning && expect.stringContaining(warning));
+describe('the export', () => {
+  it('is called whatever its parameter is named', async () => {
+    expect(await runOf({ ...operations, status: (server: FileNode) => status(server) }).leaders()).toEqual(['n2']);
   });
 
-  it("gives way to the system's own status, with a warning", async () => {
-    const printed = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-    onTestFinished(() => printed.mockRestore());
-    const { setup, ask, leaders } = runOf(answering('up'), {
-      status: async () => ({ role: 'replica' }),
-      primaries: async () => ['n3'],
-    });
-    await setup();
-    expect(printed).toHaveBeenCalledWith(expect.stringContaining('The run goes on without it.'));
-    expect([await ask(), await leaders()]).toEqual([{ role: 'replica' }, ['n3']]);
+  it('is suggested for a similar name', () => {
+    const file = readExports('client.mjs', { ...operations, getStatus: status });
+    expect([file.status, file.warnings]).toEqual([undefined, ['unknown export "getStatus". Did you mean status?']]);
   });
 
   it.each<[Exports, string]>([

@@ -173,8 +173,7 @@ it.each([false, null, undefined])('takes balances that are %s for an aborted rea
 describe('a long reader', () => {
   it.each([
     [{}, false],
-    [{ extraSteps: true, pauses: true }, false],
-    [{ extraSteps: ['warm-up'] }, false],
+    [{ extraSteps: [] }, false],
     [{ extraSteps: ['pause'] }, true],
   ])('runs with the exports %j: %s', (exports, pauses) => {
     const { client } = systemOf(readExports(FILE, { connect, txn: withoutBegin(), ...exports }));

@@ -6,7 +6,16 @@ import { READ_REPLICA } from '../../src/history/replicas.js';
 import type { OperationForm, Workload } from '../../src/plugin/workload.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { isLevel, isTimeless } from '../../runner/registry/promises.js';
-import { hasAny, identifierOf, membersOf, type Exports, type Functions, type UserFunction } from './members.js';
+import { syntaxOf } from './function-syntax.js';
+import {
+  hasAny,
+  identifierOf,
+  membersOf,
+  originalOf,
+  type Exports,
+  type Functions,
+  type UserFunction,
+} from './members.js';
 import { mistake, show } from './mistake.js';
 import { SETTING_ROWS } from './settings.js';
 import { isConverted } from './values.js';
@@ -16,14 +25,9 @@ const HOOK_PARAMETERS: Readonly<Record<string, readonly string[]>> = {
   setup: ['db'],
   remove: ['db', 'key'],
   close: ['db'],
+  create: ['db', 'key'],
 };
-const HOOKS = Object.keys(HOOK_PARAMETERS);
-/** The start of a function whose body is a block rather than an expression. */
-const BLOCK_BODY = /^[\w\s]*\([^()]*\)\s*(=>\s*)?\{/;
-/** The start of a function with a rest parameter or a default value. */
-const OPTIONAL_PARAMETERS = /^[^)]*(\.\.\.|=(?!>))/;
-/** A return statement, or a body whose source cannot be read. */
-const MAY_RETURN = /\breturn\b|\[native code\]/;
+const HOOKS = ['connect', 'setup', 'remove', 'close'];
 
 /** A leading underscore marks a helper. */
 const INNER_UNDERSCORES = /(?<=[a-z])_/gi;
@@ -88,7 +92,7 @@ function functionsOfWorkload(exports: Exports, workload: Workload): Functions {
   const shared = Object.fromEntries(Object.entries(exports).filter(([f]) => !spanning.includes(f)));
   const members = isRecord(group) ? { ...shared, [workload.name]: undefined, ...membersOf(group) } : shared;
   refuseMisspelled(members, workload);
-  const names = [...hooksOf(workload, group), ...Object.keys(workload.operations)];
+  const names = [...hooksOf(workload), ...Object.keys(workload.operations)];
   const functions = functionsOf(members, names, workload.forms);
   const required = [...requiredBy(workload), ...(spanning.some((f) => f in functions) ? spanning : [])];
   const missing = required.filter((f) => functions[f] === undefined);
@@ -127,13 +131,16 @@ function isPresent(exports: Exports, name: string): boolean {
 }
 
 /** Whether `key` differs from `name` by case and underscores, one letter or the order of letters, or is a synonym. */
-function resembles(key: string, name: string): boolean {
+export function resembles(key: string, name: string, synonyms = synonymsOf(name)): boolean {
   const word = key.replace(INNER_UNDERSCORES, '').toLowerCase();
   const allowedEdits = name.length > 3 ? 1 : 0;
   if (distance(word, name.toLowerCase()) <= allowedEdits) return true;
   if (sortedLetters(word) === sortedLetters(name)) return true;
-  const synonyms = SYNONYMS[name] ?? Object.values(workloads).flatMap(({ forms }) => forms?.[name]?.synonyms ?? []);
   return synonyms.some((synonym) => synonym.toLowerCase() === word);
+}
+
+function synonymsOf(name: string): readonly string[] {
+  return SYNONYMS[name] ?? Object.values(workloads).flatMap(({ forms }) => forms?.[name]?.synonyms ?? []);
 }
 
 function sortedLetters(word: string): string {
@@ -142,10 +149,7 @@ function sortedLetters(word: string): string {
 
 /** Picks those of the named functions that the file has, and checks each. */
 function functionsOf(members: Exports, names: readonly string[], forms: Workload['forms'] = {}): Functions {
-  // An `ack` or `create` that is not a function is a setting of the file's own.
-  const isSetting = (f: string): boolean =>
-    (f === 'create' || forms[f]?.follows !== undefined) && typeof members[f] !== 'function';
-  const present = names.filter((f) => members[f] !== undefined && !isSetting(f));
+  const present = names.filter((f) => members[f] !== undefined);
   for (const f of present) checkFunction(f, members[f], forms[f]);
   return Object.fromEntries(present.map((f) => [f, members[f] as UserFunction]));
 }
@@ -154,15 +158,12 @@ function checkFunction(f: string, value: unknown, form: OperationForm | undefine
   const signature = signatureOf(f, form);
   const hint = `Write it as ${signature}. db is the result of connect, or { host, port } if there is none.`;
   if (typeof value !== 'function') throw mistake(`${f} is ${show(value)}, not a function`, hint);
-  const source = String(value);
-  // With rest or default parameters, `length` says nothing about what the function takes.
-  const problem = OPTIONAL_PARAMETERS.test(source) ? undefined : arityProblem(f, value.length, form);
+  const { hasOptionalParameters, neverReturns } = syntaxOf(String(originalOf(value)));
+  const problem = hasOptionalParameters ? undefined : arityProblem(f, value.length, form);
   if (problem !== undefined) throw mistake(`${f} has ${problem} parameters`, hint);
   // The trial would find this too, but only after waiting as it does for a replica that lags behind.
   const needsResult = isConverted(form) || form?.refusal !== undefined;
-  const returnsNothing = BLOCK_BODY.test(source) && !MAY_RETURN.test(source);
-  if (needsResult && returnsNothing)
-    throw mistake(`${f} has no return statement`, `Return the result of ${signature}.`);
+  if (needsResult && neverReturns) throw mistake(`${f} has no return statement`, `Return the result of ${signature}.`);
 }
 
 function arityProblem(f: string, arity: number, form: OperationForm | undefined): 'too few' | 'too many' | undefined {
@@ -211,10 +212,8 @@ function tellingNames(workload: Workload): readonly string[] {
   return Object.keys(operations).filter((f) => !optional.includes(f) || isTelling(f));
 }
 
-/** In a file that needs no group, a top-level `create` is an ordinary name. */
-function hooksOf({ fixedKeys, onlyIfGrouped = false }: Workload, group?: unknown): readonly string[] {
-  const isMeant = onlyIfGrouped || (isRecord(group) && 'create' in group);
-  return isMeant && fixedKeys !== undefined ? [...HOOKS, 'create'] : HOOKS;
+function hooksOf({ fixedKeys }: Workload): readonly string[] {
+  return fixedKeys === undefined ? HOOKS : [...HOOKS, 'create'];
 }
 
 function isSubset(workload: Workload, other: Workload): boolean {

@@ -37,11 +37,9 @@ export function standInsFor(program: Program, { functions, settings }: Descripti
   return isRecord(admin) ? { ...exports, admin: adminOf(admin) } : exports;
 }
 
-/** Validation looks at the source and the length of a function, so a stand-in has both. */
+/** A bound function has no source, so validation sees only the number of the program's parameters. */
 function standIn(program: Program, name: string, parameters: number | null): UserFunction {
-  const source = `function ${name.replaceAll(/\W/g, '_')}(node) { [native code] }`;
-  const length = { value: parameters ?? 0 };
-  return Object.defineProperties(callerOf(program, name), { length, toString: { value: () => source } });
+  return Object.defineProperty(callerOf(program, name).bind(undefined), 'length', { value: parameters ?? 0 });
 }
 
 function callerOf(program: Program, f: string): UserFunction {
