@@ -3,18 +3,6 @@ import { basename, join } from 'node:path';
 import { defineConfig, normalizePath, type Plugin } from 'vite';
 import manifest from './package.json' with { type: 'json' };
 
-/**
- * A module that only re-exports src/index.ts. An entry is always loaded whole, so if that file were the entry itself,
- * every checker that imports one function from it would load zod and the rest of the public API.
- */
-const PUBLIC_API = 'virtual:public-api';
-const publicApi: Plugin = {
-  name: 'public-api',
-  resolveId: (id) => (id === PUBLIC_API ? id : undefined),
-  load: (id) =>
-    id === PUBLIC_API ? `export * from ${JSON.stringify(join(import.meta.dirname, 'dist/src/index.js'))};` : undefined,
-};
-
 /** Gives d3-node only the parts of d3 that runner/report/charts/d3-node.d.ts declares, and a small DOM. */
 const D3_PARTS = join(import.meta.dirname, 'dist/d3-parts.js');
 const lightD3Node: Plugin = {
@@ -72,7 +60,7 @@ const scripts: Plugin = {
 const ENTRIES = {
   faultline: 'dist/commands/cli/process.js',
   controller: 'dist/commands/cli/controller-program.js',
-  index: PUBLIC_API,
+  index: 'dist/src/index.js',
   checkers: 'dist/checkers/library.js',
   ...systemPrograms(),
   'link-agent': 'dist/clusters/shared/helpers/agent-program.js',
@@ -160,7 +148,7 @@ function mayHaveSideEffects(id: string): boolean {
 
 export default defineConfig({
   logLevel: 'warn',
-  plugins: [publicApi, lightD3Node, pythonPrograms, scripts],
+  plugins: [lightD3Node, pythonPrograms, scripts],
   build: {
     ssr: true,
     target: 'node26',

@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { FaultlineError, type CheckContext, type Checker, type CheckResult, type Verdict } from '../src/index.js';
-import { deadlineIn } from '../src/internal.js';
+import {
+  deadlineIn,
+  FaultlineError,
+  type CheckContext,
+  type Checker,
+  type CheckResult,
+  type Verdict,
+} from '../src/internal.js';
 import { judge } from './combine.js';
 import { checkerOf, checkers, standardCheckers } from './index.js';
 import { CONTEXT, history } from './testing/script.js';

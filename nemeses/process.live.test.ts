@@ -1,6 +1,6 @@
 // @module-tag waiting
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { defineNemesis, Random, type StartedFault } from '../src/index.js';
+import { defineNemesis, Random, type StartedFault } from '../src/internal.js';
 import { killNemesis } from './kill/index.js';
 import { pauseNemesis } from './pause/index.js';
 import { AtWork, TestRun } from './testing/run.js';

@@ -6,6 +6,10 @@ import {
   FaultlineError,
   labelOf,
   messageOf,
+  ownershipOf,
+  readTextFile,
+  retry,
+  SeparateServers,
   whyUnreachable,
   within,
   type Database,
@@ -14,8 +18,7 @@ import {
   type Node,
   type Run,
   type System,
-} from '../src/index.js';
-import { ownershipOf, readTextFile, retry, SeparateServers } from '../src/internal.js';
+} from '../src/internal.js';
 
 const HANDSHAKE_MS = 2000;
 const MAX_GREETING_BYTES = 65_536;

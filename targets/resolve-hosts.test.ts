@@ -1,7 +1,7 @@
 import dns from 'node:dns';
 import { expect, it } from 'vitest';
 import { ownershipOn } from '../runner/registry/cluster-facts.js';
-import type { Node } from '../src/index.js';
+import type { Node } from '../src/internal.js';
 import { resolveHosts } from './resolve-hosts.js';
 
 it.each([

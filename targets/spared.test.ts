@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { OWN_NODES } from '../src/control/ownership.js';
-import type { Node } from '../src/index.js';
+import type { Node } from '../src/internal.js';
 import { usageError } from '../src/options/option-spec.js';
 import { partsOf, planRun } from '../tests/implied-target.js';
 import { nemeses } from '../runner/registry/built-ins.js';

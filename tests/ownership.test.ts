@@ -18,7 +18,7 @@ import {
   type HostReport,
   type Node,
   type Run,
-} from '../src/index.js';
+} from '../src/internal.js';
 import { heedingQuota } from '../systems/shared/quota.js';
 import { partsOf, planRun, useCode } from './implied-target.js';
 

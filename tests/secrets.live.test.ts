@@ -9,7 +9,7 @@ import { unzip } from '../commands/server/testing/unzip.js';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { imageVariables } from '../clusters/docker/testing/stand-in.js';
 import { standIn as nodeImage } from '../clusters/docker/testing/stand-ins/node.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const { folder } = scratchFolder();

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { USUAL_TRAITS } from '../../src/history/harm.js';
-import { grudgeRecord, isolateFirst, type CheckContext, type Op, type Timing } from '../../src/index.js';
+import { grudgeRecord, isolateFirst, type CheckContext, type Op, type Timing } from '../../src/internal.js';
 import { CONTEXT, history } from '../testing/script.js';
 import { coverage } from './index.js';
 

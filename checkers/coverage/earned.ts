@@ -1,5 +1,11 @@
-import type { Anomaly, CheckContext, History, RecordedFault } from '../../src/index.js';
-import { abandonsWrites, plural } from '../../src/internal.js';
+import {
+  abandonsWrites,
+  plural,
+  type Anomaly,
+  type CheckContext,
+  type History,
+  type RecordedFault,
+} from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import type { Layout } from '../shared/layout.js';
 import { failoverEvidence } from './failover-evidence.js';

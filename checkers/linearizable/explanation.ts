@@ -1,5 +1,4 @@
-import { answeredBy, canonical, tableOf, type Key, type Operation } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { answeredBy, canonical, plural, tableOf, type Key, type Operation } from '../../src/internal.js';
 import { lastToSucceed, noOrder } from '../shared/brief.js';
 import { atMost, type Budget } from '../shared/budget.js';
 import { showCall, eventsOf, listOf, showOperation } from '../shared/words.js';

@@ -1,6 +1,6 @@
 /** Building blocks for histories of systems with tiers and groups. Times are in seconds. */
 import { USUAL_TRAITS } from '../../src/history/harm.js';
-import type { CheckContext, History, Op, Tier } from '../../src/index.js';
+import type { CheckContext, History, Op, Tier } from '../../src/internal.js';
 import type { Event } from './run-events.js';
 import { CONTEXT, history } from './script.js';
 

@@ -6,7 +6,7 @@ import {
   type HostReport,
   type Pull,
   type Support,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { connectEngine, type Engine, type EngineFacts } from './engine/connect.js';
 import { ensureImage, findImage } from './image/ensure.js';
 import { clockSupportOn } from '../shared/clocks/faketime.js';

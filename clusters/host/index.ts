@@ -2,8 +2,7 @@
  * `--start` runs an application on this machine, as the first node of `--at` (alone.ts) or of `--compose`
  * (with-copy.ts). See docs/guide/applications.md.
  */
-import { defineCluster, type ClusterProvider, type Deployment } from '../../src/index.js';
-import { OWN_NODES } from '../../src/internal.js';
+import { defineCluster, OWN_NODES, type ClusterProvider, type Deployment } from '../../src/internal.js';
 import { loadProject } from '../docker/compose/choose/source.js';
 import { layoutAlone, provisionAlone } from './alone.js';
 import { capabilitiesOf } from './capabilities.js';

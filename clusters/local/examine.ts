@@ -1,5 +1,5 @@
 import { cpus, totalmem } from 'node:os';
-import type { ClusterCapability, HostFact, HostReport, LinkMode, Support } from '../../src/index.js';
+import type { ClusterCapability, HostFact, HostReport, LinkMode, Support } from '../../src/internal.js';
 import { clockSupport } from '../shared/clocks/node-clock.js';
 import { tracerSupport } from '../shared/disks/tracer.js';
 import { clientLinkCapability, linkCapabilities, type LinkMeans } from '../shared/links/means.js';

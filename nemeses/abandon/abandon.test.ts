@@ -2,8 +2,15 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { testClock } from '../../clusters/sim/testing/clock.js';
-import { NS_PER_MS, realClock, type Call, type Client, type FaultEnd, type Outcome } from '../../src/index.js';
-import { isAbandoned } from '../../src/internal.js';
+import {
+  isAbandoned,
+  NS_PER_MS,
+  realClock,
+  type Call,
+  type Client,
+  type FaultEnd,
+  type Outcome,
+} from '../../src/internal.js';
 import { interceptorOf } from '../../src/plugin/call-interceptor.js';
 import { stubRun } from '../testing/stub-run.js';
 import { MAX_ABANDONED } from './impatience.js';

@@ -1,4 +1,5 @@
 import {
+  ABANDONED,
   canonical,
   changesData,
   FaultlineError,
@@ -8,8 +9,7 @@ import {
   type Client,
   type Outcome,
   type Run,
-} from '../../src/index.js';
-import { ABANDONED } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { CallSockets, type WatchedCall } from './call-sockets.js';
 import { atMoment } from './moment.js';
 

@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { defineNemesis, type Nemesis } from '../../src/index.js';
-import { CONNECTION } from '../../src/internal.js';
+import { CONNECTION, defineNemesis, type Nemesis } from '../../src/internal.js';
 import { ConnectionFault, type Blow } from './fault.js';
 
 /** Longer than the usual read timeouts of drivers, which are 3 and 5 s. */

@@ -1,5 +1,4 @@
-import { defineSystem, exchangerFor, waitUntil } from '../../src/index.js';
-import { EVENTUAL } from '../../src/internal.js';
+import { defineSystem, EVENTUAL, exchangerFor, waitUntil } from '../../src/internal.js';
 import { ETCD_LOGS } from '../shared/log-patterns.js';
 import { ETCD_BUGS } from './bugs.js';
 import { etcdProgram } from './command.js';

@@ -1,4 +1,4 @@
-import { defineSystem, type Node } from '../../src/index.js';
+import { defineSystem, type Node } from '../../src/internal.js';
 import { MARIADB_LOGS } from '../shared/log-patterns.js';
 import { bundledSql } from '../sql/bundled.js';
 import { hasTransactions } from '../sql/isolation.js';

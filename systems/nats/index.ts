@@ -6,7 +6,7 @@ import {
   type CommandLine,
   type Node,
   type Run,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { NATS_LOGS } from '../shared/log-patterns.js';
 import { adviceOf } from './advice.js';
 import { NATS_BUGS } from './bugs.js';

@@ -1,4 +1,4 @@
-import { defineSystem, type Node, type Run } from '../../src/index.js';
+import { defineSystem, type Node, type Run } from '../../src/internal.js';
 import { forKinds, LOSSES } from '../shared/advice.js';
 import { RABBITMQ_LOGS } from '../shared/log-patterns.js';
 import { UNSYNCED_CLASSIC, UNSYNCED_METADATA } from './power.js';

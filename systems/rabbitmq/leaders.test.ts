@@ -1,7 +1,7 @@
 // @module-tag own-process
 import { expect, it, vi } from 'vitest';
 import { ownershipOn } from '../../runner/registry/cluster-facts.js';
-import type { ClientAdapter, Run } from '../../src/index.js';
+import type { ClientAdapter, Run } from '../../src/internal.js';
 import { hasSlowManagement, leaderParts, leaderRanking } from './leaders.js';
 import { Listeners } from './listeners.js';
 

@@ -1,15 +1,18 @@
 import { z } from 'zod';
 import {
   defineDatabase,
+  isAddressedByUser,
   labelOf,
   messageOf,
+  ownershipOf,
+  plural,
   type DatabaseFacts,
   type DeployedSystem,
   type Endpoint,
   type Node,
+  type Owned,
   type Run,
-} from '../../src/index.js';
-import { isAddressedByUser, ownershipOf, plural, type Owned } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { firstBytes, namespaceOf, refusal, storedSurvival, withClients } from '../deployed.js';
 import { budgetSentence, meterFor } from './budget.js';
 import { S3Client } from './client.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { BORROWED_NODES } from '../../src/control/ownership.js';
 import { testClock } from '../../clusters/sim/testing/clock.js';
-import type { Run } from '../../src/index.js';
+import type { Run } from '../../src/internal.js';
 import { removeObjects } from './removal.js';
 import type { Session } from './session.js';
 

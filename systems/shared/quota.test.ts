@@ -1,7 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { ownershipOn } from '../../runner/registry/cluster-facts.js';
-import { realClock, type ClientAdapter, type Node, type Run } from '../../src/index.js';
-import { MEBIBYTE } from '../../src/internal.js';
+import { MEBIBYTE, realClock, type ClientAdapter, type Node, type Run } from '../../src/internal.js';
 import { heedingQuota } from './quota.js';
 
 const { signal } = new AbortController();

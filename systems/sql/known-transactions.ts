@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import type { DeployedSystem, Run } from '../../src/index.js';
-import { hasDisposableData, type Owned } from '../../src/internal.js';
+import { hasDisposableData, type DeployedSystem, type Owned, type Run } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
 import { forKinds, LOSSES } from '../shared/advice.js';
 import { adviceOf, statementAdvice } from './advice.js';

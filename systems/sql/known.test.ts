@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { ownershipOn } from '../../runner/registry/cluster-facts.js';
-import { realClock, type Node, type Run } from '../../src/index.js';
+import { realClock, type Node, type Run } from '../../src/internal.js';
 import * as mysql from '../mariadb/known.js';
 import * as postgres from '../postgres/known.js';
 import { knownSqlDatabase } from './known.js';

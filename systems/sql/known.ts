@@ -1,4 +1,6 @@
 import {
+  andList,
+  EVENTUAL,
   FaultlineError,
   labelOf,
   messageOf,
@@ -8,8 +10,7 @@ import {
   type KnownDatabase,
   type Node,
   type Run,
-} from '../../src/index.js';
-import { andList, EVENTUAL } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { CHOOSE_NODES, isContainer, refusal, withClients } from '../deployed.js';
 import type { Advice } from '../shared/advice.js';
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { defineAdmin, Random, type AdminCall, type Node } from '../../src/index.js';
+import { defineAdmin, Random, type AdminCall, type Node } from '../../src/internal.js';
 import { learnSecretsOfNodes } from '../../runner/shared/node-secrets.js';
 import { fileCalls } from './admin.js';
 import { readExports } from './exports.js';

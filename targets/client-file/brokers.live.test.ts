@@ -2,7 +2,15 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { REMOTE_NODES } from '../../src/control/ownership.js';
-import { defineClient, failed, realClock, within, type FaultlineError, type Node, type Run } from '../../src/index.js';
+import {
+  defineClient,
+  failed,
+  realClock,
+  within,
+  type FaultlineError,
+  type Node,
+  type Run,
+} from '../../src/internal.js';
 import { logResult } from '../../src/plugin/log-results.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { scratchFolder } from '../../tests/command.js';

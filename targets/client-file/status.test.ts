@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { EXIT, realClock, within, type Node, type Run, type System } from '../../src/index.js';
+import { EXIT, realClock, within, type Node, type Run, type System } from '../../src/internal.js';
 import { readExports } from './exports.js';
 import type { FileNode } from './nodes.js';
 import { FileStatus } from './status.js';

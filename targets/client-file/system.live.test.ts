@@ -14,7 +14,7 @@ import {
   type Node,
   type Run,
   type Workload,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { withDefaults } from '../../workloads/index.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { learnSecretsOfNodes } from '../../runner/shared/node-secrets.js';

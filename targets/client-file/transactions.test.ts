@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { realClock, within, type FaultlineError, type Node, type Run } from '../../src/index.js';
+import { realClock, within, type FaultlineError, type Node, type Run } from '../../src/internal.js';
 import { readExports } from './exports.js';
 import { systemOf } from './system.js';
 import { outcomeOf } from './values.js';

@@ -1,9 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { ownershipOn } from '../../runner/registry/cluster-facts.js';
 import { testClock } from '../../clusters/sim/testing/clock.js';
-import { EXIT, type Call, type DeployedSystem, type Outcome, type Run } from '../../src/index.js';
+import { EXIT, SeparateServers, type Call, type DeployedSystem, type Outcome, type Run } from '../../src/internal.js';
 import { FaultlineError } from '../../src/errors.js';
-import { SeparateServers } from '../../src/internal.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { setUpWhenComplete, whileForming } from './complete.js';
 

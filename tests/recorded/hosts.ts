@@ -9,7 +9,7 @@ import type {
   Layout,
   LinkMode,
   Support,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { PROJECTS, type Project } from './projects.js';
 
 type Capabilities = HostReport['capabilities'];

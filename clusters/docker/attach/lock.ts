@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { z } from 'zod';
-import type { ProvisionRequest } from '../../../src/index.js';
+import type { ProvisionRequest } from '../../../src/internal.js';
 import { parseMessage } from '../../shared/helpers/requests.js';
 import { needsLinks } from '../../shared/links/means.js';
 import { removeContainer, statusOf, withDeadline } from '../deadline.js';

@@ -1,5 +1,5 @@
 /** The export `tiers` of a client file. */
-import type { Deployment } from '../../../src/index.js';
+import type { Deployment } from '../../../src/internal.js';
 import type { Group } from './kinds.js';
 import { refusal } from './refusal.js';
 

@@ -1,4 +1,4 @@
-import type { Deployment, Guess, Instance, Protocol } from '../../../src/index.js';
+import type { Deployment, Guess, Instance, Protocol } from '../../../src/internal.js';
 import { startsAsUsual } from './candidate.js';
 import { declaredTiers } from './declared-tiers.js';
 import { explainNodes } from './explain.js';

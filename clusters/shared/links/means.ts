@@ -1,5 +1,11 @@
-import { FaultlineError, type Capability, type ProvisionRequest, type Support } from '../../../src/index.js';
-import { reportsTimeout, timeoutHint } from '../../../src/internal.js';
+import {
+  FaultlineError,
+  reportsTimeout,
+  timeoutHint,
+  type Capability,
+  type ProvisionRequest,
+  type Support,
+} from '../../../src/internal.js';
 import type { LinkState } from './link-state.js';
 import type { PacketTrial } from '../helpers/agent-requests.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { BORROWED_NODES } from '../../../src/control/ownership.js';
-import { realClock, type Node, type Run } from '../../../src/index.js';
+import { realClock, type Node, type Run } from '../../../src/internal.js';
 import { arrayReply, FakeServer } from '../testing/fake-server.js';
 import { knownRedis } from './index.js';
 import { Resharder } from './reshard.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ownershipOn } from '../../../runner/registry/cluster-facts.js';
-import type { Node } from '../../../src/index.js';
+import type { Node } from '../../../src/internal.js';
 import { realClock } from '../../../src/time/clock.js';
 import { EvictionWatch } from './eviction.js';
 

@@ -1,5 +1,4 @@
-import { defineAdmin, type Admin, type DeployedSystem } from '../../../src/index.js';
-import { EVENTUAL } from '../../../src/internal.js';
+import { defineAdmin, EVENTUAL, type Admin, type DeployedSystem } from '../../../src/internal.js';
 import { builtIn, firstBytes, namespaceOf, PINGS, storedSurvival } from '../../deployed.js';
 import type { Advice } from '../../shared/advice.js';
 import { unknownSurvival, untestedAdvice } from '../../shared/compatible.js';
