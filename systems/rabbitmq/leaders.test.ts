@@ -1,6 +1,6 @@
 // @module-tag own-process
 import { expect, it, vi } from 'vitest';
-import { ownershipOn } from '../../runner/registry/cluster-facts.js';
+import { BORROWED_NODES, OWN_NODES } from '../../src/control/ownership.js';
 import type { ClientAdapter, Run } from '../../src/internal.js';
 import { hasSlowManagement, leaderParts, leaderRanking } from './leaders.js';
 import { Listeners } from './listeners.js';
@@ -32,7 +32,7 @@ it.each([
   });
   const nodes = ['n1', 'n2'].map((name) => ({ name, instance: { hosts: () => [name] } }));
   const run = {
-    cluster: { provider, ownership: ownershipOn(provider), nodes },
+    cluster: { ownership: provider === 'attach' ? BORROWED_NODES : OWN_NODES, nodes },
     nemeses: ['kill'],
     log: () => undefined,
   } as unknown as Run;

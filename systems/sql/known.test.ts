@@ -151,7 +151,12 @@ describe('inspect', () => {
     const options = system.options?.parse({ isolation: 'REPEATABLE READ' });
     expect(system.promise?.('list-append', options)).toBe('snapshot-isolation');
     expect(system.advice?.('list-append', options)?.['long-fork']).toContain('-o reads=primary');
-    expect(system.conditions?.({ workload: 'list-append', systemOptions: options, nemeses: [] }, 'at')).toBe(
+    expect(
+      system.conditions?.(
+        { workload: 'list-append', systemOptions: options, nemeses: [], ownership: ownershipOn('at') },
+        'at',
+      ),
+    ).toBe(
       'transactions: REPEATABLE READ (the default is READ COMMITTED), at replicas too if they only read. ' +
         'That promises snapshot-isolation.',
     );
