@@ -191,7 +191,7 @@ describe('patterns', () => {
   });
 
   it('are not searched for in a run whose plan has none', () => {
-    expect(logCheckers(PLAN as StoredPlan, OWN_TRAITS, {})).toEqual([]);
+    expect(logCheckers(PLAN, OWN_TRAITS, {})).toEqual([]);
   });
 });
 
