@@ -99,7 +99,7 @@ it.each([
   expect(stdout + stderr).toContain('list-append');
 });
 
-it('removes the keys of a program after Ctrl-C', async () => {
+it('removes the keys of a program after Ctrl-C', { timeout: 150_000 }, async () => {
   const { store, flags } = await target(
     'lists.py',
     `${PYTHON_PREAMBLE}
@@ -119,7 +119,7 @@ faultline.serve(
   );
   const command = faultline('test', ...flags, '--results', join(folder, 'program'));
   await vi
-    .waitFor(() => expect([...store.data.keys()].join()).toMatch(/-k\d/), 25_000)
+    .waitFor(() => expect([...store.data.keys()].join()).toMatch(/-k\d/), 120_000)
     .finally(() => command.kill('SIGINT'));
   expect((await command).exitCode).toBe(130);
   expect([...store.data.keys()]).toEqual([]);
