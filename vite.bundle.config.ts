@@ -130,7 +130,7 @@ const CHUNKS = [
   { name: 'secrets', test: /\/dist\/src\/secrets\// },
   {
     name: 'cli',
-    test: /\/node_modules\/commander\/|\/dist\/(runner\/shared\/(?!entropy|breach)|commands\/cli\/options\.js)/,
+    test: /\/node_modules\/commander\/|\/dist\/(runner\/shared\/(?!entropy|breach|fence)|commands\/cli\/options\.js)/,
   },
   {
     name: 'models',
