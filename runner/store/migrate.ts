@@ -11,7 +11,6 @@ import { checkResultSchema } from '../../src/plugin/check-result.js';
 import { defined } from '../shared/defined.js';
 import { PRIORITY, type StoredFamily } from './families.js';
 import { forHiddenShard, roundSchema, type Round } from './rounds.js';
-import type { RunRow } from './run-row.js';
 import { planSchema, resultsSchema, type StoredChecker, type StoredPlan, type StoredResults } from './schema.js';
 
 const stepSchema = roundSchema.shape.steps.element;
@@ -42,6 +41,15 @@ export const resultsFileSchema = z.preprocess(
   resultsSchema.extend({ livenessBoundMs: resultsSchema.shape.livenessBoundMs.exactOptional() }),
 );
 type ResultsFile = z.infer<typeof resultsFileSchema>;
+
+/** What the migration reads in a row of the index. */
+interface Row {
+  readonly dir: string;
+  readonly verdict: string;
+  readonly interrupted?: boolean;
+  readonly loadMs?: number;
+  readonly plannedMs?: number;
+}
 
 /** The time that the shards got, but at most a quarter of --time. */
 const SHARDS_MS = { reported: 120_000, hidden: 30_000 };
@@ -82,7 +90,7 @@ export function currentResults(results: ResultsFile, plan: () => StoredPlan): St
  * Today's form of a row of the index. Rows had no length of the load at first, and then only the measured one. `reread`
  * may return the row that a run's files give today.
  */
-export function currentRow(row: RunRow, reread: (dir: string) => RunRow | undefined): RunRow {
+export function currentRow<T extends Row>(row: T, reread: (dir: string) => T | undefined): T {
   if (row.plannedMs !== undefined || row.verdict === 'unfinished' || row.interrupted === true) return row;
   const lengths = row.loadMs === undefined ? reread(row.dir) : row;
   if (lengths?.loadMs === undefined) return row;
