@@ -139,6 +139,12 @@ const CHUNKS = [
   { name: 'formats', test: /\/dist\/runner\/formats\/(import\/open-history|read-history|scan\/scan-table)\.js$/ },
   { name: 'input', test: /\/dist\/commands\/check\/history-(input|path)\.js$/ },
   { name: 'maps', test: /\/dist\/runner\/formats\/scan\/scan-maps\.js$/ },
+  {
+    name: 'schemas',
+    test: /\/store\/(app-tests|budget|crash-points|families|migrate|portion|reach|schema|sources|stepping|timing)\.js/,
+    // The programs on nodes need zod without them.
+    includeDependenciesRecursively: false,
+  },
 ];
 
 /** Of our modules and those of d3 and @exodus, only the entries do anything when loaded. Unused ones are dropped. */
