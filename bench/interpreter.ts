@@ -4,10 +4,11 @@ import { join } from 'node:path';
 import {
   any,
   clients,
-  fromIterable,
   limit,
   mix,
+  nemeses,
   reserve,
+  sequentialKeys,
   sleep,
   timeLimit,
   type OpFunction,
@@ -63,7 +64,10 @@ export async function benchInterpreter(
 }
 
 function settings(): readonly (readonly [name: string, generator: Source, journal: boolean])[] {
-  const load = any(sleep(1e9), timeLimit(1e9, clients(fromIterable(keyAfterKey()))));
+  const load = any(
+    nemeses(sleep(1e9)),
+    timeLimit(1e9, clients(sequentialKeys(endless(), () => limit(500, registerOps())))),
+  );
   return [
     [
       'one repeated operation, no journal',
@@ -77,29 +81,26 @@ function settings(): readonly (readonly [name: string, generator: Source, journa
     ['register workload, journal on disk', limit(OPERATIONS, load), true],
     [
       'register workload, reserved threads, journal',
-      limit(OPERATIONS, clients(reserve([[3, write('k0')]], registerOps('k0')))),
+      limit(OPERATIONS, clients(reserve([[3, write]], registerOps()))),
       true,
     ],
   ];
 }
 
 /** Reads, writes and compare-and-set, as the register workload mixes them. */
-function registerOps(key: string): Source {
-  const read: OpFunction = () => ({ f: 'read', key });
-  const cas: OpFunction = (context) => ({
-    f: 'cas',
-    key,
-    value: [Math.floor(context.draw(0) * 1e6), Math.floor(context.draw(1) * 1e6)],
-  });
-  return mix([read, write(key), cas], [3, 2, 1]);
+function registerOps(): Source {
+  return mix([read, write, cas], [3, 2, 1]);
 }
 
-function write(key: string): OpFunction {
-  return (context) => ({ f: 'write', key, value: Math.floor(context.draw(0) * 1e6) });
-}
+const read: OpFunction = () => ({ f: 'read' });
+const write: OpFunction = (context) => ({ f: 'write', value: Math.floor(context.draw(0) * 1e6) });
+const cas: OpFunction = (context) => ({
+  f: 'cas',
+  value: [Math.floor(context.draw(0) * 1e6), Math.floor(context.draw(1) * 1e6)],
+});
 
-function* keyAfterKey(): Iterable<Source> {
-  for (let i = 0; ; i++) yield limit(500, registerOps(`k${i}`));
+function* endless(): Iterable<string> {
+  for (let i = 0; ; i++) yield `k${i}`;
 }
 
 class InstantClient implements Client {

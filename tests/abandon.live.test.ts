@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { scriptOf } from '../runner/run/record/script.js';
 import type { StoredResults } from '../runner/store/schema.js';
-import { EXIT, isAbandoned, type Op } from '../src/internal.js';
+import { EXIT, type Op } from '../src/index.js';
+import { isAbandoned } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 import { planRun, runInMemory } from './implied-target.js';
 

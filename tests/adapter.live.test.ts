@@ -29,8 +29,10 @@ describe.concurrent("a user's adapter", () => {
     async () => {
       const { exitCode, stderr } = await faultline(
         'test',
-        '--client',
-        join(ROOT, 'examples/adapter/python/client.py'),
+        '--plugin',
+        join(ROOT, 'examples/adapter/python/kv.mjs'),
+        '--system',
+        'kv-python',
         '--nemesis',
         'pause',
         '--time',

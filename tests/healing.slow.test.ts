@@ -9,7 +9,7 @@ import {
   type Op,
   type Run,
   type System,
-} from '../src/internal.js';
+} from '../src/index.js';
 import { recordRun } from '../runner/run/record/record.js';
 import { partsOf, planRun } from './implied-target.js';
 

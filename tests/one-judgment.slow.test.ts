@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { checkIsolation, checkLinearizable, checkPromise, type HistoryEvent } from '../checkers/library.js';
-import { models } from '../checkers/linearizable/models/index.js';
-import { EXIT, Random, type Verdict } from '../src/internal.js';
+import { checkIsolation, checkLinearizable, checkPromise, models, type HistoryEvent } from '../checkers/library.js';
+import { EXIT, Random, type Verdict } from '../src/index.js';
 import { run } from './command.js';
 import { historyOf, SAMPLES } from './sample-histories.js';
 

@@ -14,6 +14,7 @@ import {
   messageWords,
   NodeNames,
   operationCount,
+  ownershipIn,
   plural,
   shellWord,
   showCount,
@@ -79,7 +80,7 @@ export function applicationAnswer(
   const under = counted === 0 ? 'without faults' : `under ${plural(counted, 'fault')}`;
   const headline = `${plural(tests.length, 'test')} passed, in ${plural(operationCount(results), 'call')} ${under}.`;
   const ofScenarios = scenarioAdvice(tests);
-  const isOutOfReach = plan.ownership.processes === 'out-of-reach';
+  const isOutOfReach = ownershipIn(plan).processes === 'out-of-reach';
   const sentences = isOutOfReach
     ? [ofScenarios ?? AFTER_PASS_AT, ofStepping, FOR_FAULTS]
     : [ofScenarios, ofStepping, AFTER_PASS];

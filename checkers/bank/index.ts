@@ -1,9 +1,5 @@
 import {
-  ifTimeAllows,
   isUsageError,
-  OutOfTime,
-  plural,
-  showCount,
   type Anomaly,
   type Call,
   type CheckContext,
@@ -11,7 +7,8 @@ import {
   type CheckResult,
   type History,
   type Operation,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { ifTimeAllows, OutOfTime, plural, showCount } from '../../src/internal.js';
 import { fewCommits } from '../shared/aborts.js';
 import { unexplained } from '../shared/budget.js';
 import { afterWaiting, finalPhaseOf, stillBehind, type FinalPhase } from '../shared/final-phase.js';

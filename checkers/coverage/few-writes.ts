@@ -1,18 +1,20 @@
 import {
   changesData,
-  isAbandoned,
-  isAcknowledged,
   isAnswered,
-  limitsIn,
   NS_PER_S,
-  phaseStart,
-  plural,
-  wasDeclined,
   type Anomaly,
   type History,
   type Operation,
-  type OperationList,
   type RecordedFault,
+} from '../../src/index.js';
+import {
+  isAbandoned,
+  isAcknowledged,
+  limitsIn,
+  phaseStart,
+  plural,
+  wasDeclined,
+  type OperationList,
 } from '../../src/internal.js';
 import { reasonOf } from '../shared/figures.js';
 

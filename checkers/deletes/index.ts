@@ -1,13 +1,5 @@
-import {
-  DELETE_KEY,
-  groupBy,
-  isDoomed,
-  KEY_CAME_BACK,
-  plural,
-  type Checker,
-  type CheckResult,
-  type History,
-} from '../../src/internal.js';
+import type { Checker, CheckResult, History } from '../../src/index.js';
+import { DELETE_KEY, groupBy, isDoomed, KEY_CAME_BACK, plural } from '../../src/internal.js';
 import { isOkAt, nameAt } from '../shared/rows.js';
 import { findingOf } from './finding.js';
 

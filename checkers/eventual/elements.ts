@@ -1,4 +1,5 @@
-import { canonical, plural, type Operation } from '../../src/internal.js';
+import { canonical, type Operation } from '../../src/index.js';
+import { plural } from '../../src/internal.js';
 import { brief, type Finding } from '../shared/brief.js';
 import { eventsOf, listOf, showOperation, showRefusal, showSpan, showValue } from '../shared/words.js';
 import { endOf, isDone, readerOf, who, whoElse, type Done } from './final-reads.js';

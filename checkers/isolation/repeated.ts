@@ -1,4 +1,5 @@
-import { FaultlineError, type Transactions } from '../../src/internal.js';
+import { FaultlineError } from '../../src/index.js';
+import type { Transactions } from '../../src/internal.js';
 import { countBelow } from '../shared/sorted.js';
 import { showOperation, showValue } from '../shared/words.js';
 import type { RepeatedValue } from './decision.js';

@@ -1,4 +1,5 @@
-import { INITIAL, OUTCOME, type Transactions } from '../../src/internal.js';
+import { OUTCOME } from '../../src/index.js';
+import { INITIAL, type Transactions } from '../../src/internal.js';
 import type { RepeatedValue } from './decision.js';
 
 export const NONE = -1;

@@ -1,4 +1,5 @@
-import { beforeDeadline, deadlineIn, FaultlineError, ifLate, type CheckResult } from '../../src/internal.js';
+import { FaultlineError, type CheckResult } from '../../src/index.js';
+import { beforeDeadline, deadlineIn, ifLate } from '../../src/internal.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { builtInName } from '../meaning/index.js';
 import { outOfTime } from '../shared/budget.js';

@@ -1,5 +1,4 @@
 import {
-  groupBy,
   OUTCOME,
   valueOf,
   type AnomalyRepeat,
@@ -9,7 +8,8 @@ import {
   type OpTable,
   type SequentialModel,
   type ValueTable,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { groupBy } from '../../src/internal.js';
 import type { Brief } from '../shared/brief.js';
 import { censusOf } from '../shared/census.js';
 

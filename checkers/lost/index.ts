@@ -1,16 +1,12 @@
 import {
-  faultsOf,
-  isAddition,
-  phaseStart,
-  plural,
-  showCount,
-  until,
-  type Anomaly,
   type CheckContext,
+  type Anomaly,
   type Checker,
   type CheckResult,
   type History,
-} from '../../src/internal.js';
+  faultsOf,
+} from '../../src/index.js';
+import { isAddition, phaseStart, plural, showCount, until } from '../../src/internal.js';
 import { explainedOperation, type Explained } from '../linearizable/explanation.js';
 import type { Finding } from '../shared/brief.js';
 import { explainedInTime } from '../shared/budget.js';

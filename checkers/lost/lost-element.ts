@@ -1,4 +1,4 @@
-import { answeredBy, NS_PER_S, type Key, type Operation } from '../../src/internal.js';
+import { answeredBy, NS_PER_S, type Key, type Operation } from '../../src/index.js';
 
 /** A write that no node shows this long after its acknowledgment counts as lost, not as late. */
 const OVERDUE_NS = 5 * NS_PER_S;

@@ -1,13 +1,6 @@
 /** Keeps a user's model from rounding large integers. */
-import {
-  ExactNumber,
-  FaultlineError,
-  isBigintError,
-  isLargeDouble,
-  LargeIntegers,
-  mapLeaves,
-  USE_BIGINT,
-} from '../../src/internal.js';
+import { FaultlineError } from '../../src/index.js';
+import { ExactNumber, isBigintError, isLargeDouble, LargeIntegers, mapLeaves, USE_BIGINT } from '../../src/internal.js';
 import type { ModelOp } from '../linearizable/model.js';
 import { findIn } from './structure.js';
 

@@ -1,4 +1,5 @@
-import { FaultlineError, listsOf, OUTCOME, type ListBuilder, type OpTable } from '../../src/internal.js';
+import { FaultlineError, OUTCOME, type OpTable } from '../../src/index.js';
+import { listsOf, type ListBuilder } from '../../src/internal.js';
 import { showOperation } from '../shared/words.js';
 import { BadStep, initialRowsIn, isQuery, statementOf, type Statement } from './statements.js';
 

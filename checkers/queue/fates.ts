@@ -1,5 +1,6 @@
 /** What became of the messages of one queue, whatever was promised. */
-import { lastAuditEnd, OUTCOME, type OpTable } from '../../src/internal.js';
+import { OUTCOME, type OpTable } from '../../src/index.js';
+import { lastAuditEnd } from '../../src/internal.js';
 import { underEarlyClock } from './early-clocks.js';
 import { drained, NONE, type Messages, type QueueLog } from './messages.js';
 

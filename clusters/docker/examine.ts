@@ -1,3 +1,4 @@
+import { CLIENT_LINKS } from '../../src/internal.js';
 import {
   FaultlineError,
   type ClusterCapability,
@@ -6,7 +7,7 @@ import {
   type HostReport,
   type Pull,
   type Support,
-} from '../../src/internal.js';
+} from '../../src/index.js';
 import { connectEngine, type Engine, type EngineFacts } from './engine/connect.js';
 import { ensureImage, findImage } from './image/ensure.js';
 import { clockSupportOn } from '../shared/clocks/faketime.js';
@@ -119,7 +120,7 @@ export function withoutImage(engine: Engine): HostReport {
     'link-loss',
     'link-duplicate',
     'link-reorder',
-    'client-links',
+    CLIENT_LINKS,
     'clock',
     'slow-disk',
     'power-loss',

@@ -1,5 +1,6 @@
 /** Finds the pods that `--kube` names, and chooses the nodes among them in the same way as among containers. */
-import { andList, groupBy, type Deployment, type Instance } from '../../src/internal.js';
+import type { Deployment, Instance } from '../../src/index.js';
+import { andList, groupBy } from '../../src/internal.js';
 import { chooseApplication } from '../shared/choose/application/choose.js';
 import { asApplication } from '../shared/choose/application/parts.js';
 import { withHints } from '../shared/choose/candidate.js';

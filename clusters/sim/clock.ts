@@ -1,4 +1,5 @@
-import { FaultlineError, timeoutError, type Clock } from '../../src/internal.js';
+import { FaultlineError, type Clock } from '../../src/index.js';
+import { timeoutError } from '../../src/internal.js';
 
 /** A scheduled action. Set `run` to undefined to cancel it. */
 export interface Due {

@@ -7,7 +7,7 @@ import {
   type ProvisionRequest,
   type SimulationRequest,
   type Support,
-} from '../../src/internal.js';
+} from '../../src/index.js';
 import { SimClock } from './clock.js';
 import { exchange } from './exchange.js';
 import { unit } from './fates.js';

@@ -4,8 +4,7 @@ import { EXIT } from '../../src/errors.js';
 import { nemesisNames } from '../../runner/run/plan/nemeses.js';
 import { lookUp } from '../../runner/shared/suggest.js';
 import { clusters, systems, workloads } from '../../runner/registry/built-ins.js';
-import { planFileSchema, resultsFileSchema } from '../../runner/store/migrate.js';
-import { runSchema } from '../../runner/store/schema.js';
+import { planSchema, resultsSchema, runSchema } from '../../runner/store/schema.js';
 import { suiteSchema } from '../../src/options/suite-schema.js';
 import type { CliContext } from '../../runner/shared/context.js';
 import { commandWith } from './options.js';
@@ -14,11 +13,11 @@ import { commandWith } from './options.js';
 export const SCHEMAS = {
   suite: { schema: suiteSchema, title: 'A faultline suite, as read by faultline test --suite' },
   results: {
-    schema: resultsFileSchema,
+    schema: resultsSchema,
     title: 'results.json of a faultline run: the verdict and its evidence',
   },
   plan: {
-    schema: planFileSchema,
+    schema: planSchema,
     title: 'plan.json of a faultline run: the settings chosen before it started',
   },
   run: { schema: runSchema, title: 'run.json of a faultline run: the version and environment that ran it' },

@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Socket } from 'node:net';
-import { onSocketWrite, type Run } from '../../src/internal.js';
+import type { Run } from '../../src/index.js';
+import { onSocketWrite } from '../../src/internal.js';
 
 /** A call whose writes to sockets are followed, until it is disposed. */
 export interface WatchedCall extends Disposable {

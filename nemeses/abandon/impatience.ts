@@ -1,5 +1,4 @@
 import {
-  ABANDONED,
   canonical,
   changesData,
   FaultlineError,
@@ -9,7 +8,8 @@ import {
   type Client,
   type Outcome,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { ABANDONED } from '../../src/internal.js';
 import { CallSockets, type WatchedCall } from './call-sockets.js';
 import { atMoment } from './moment.js';
 
@@ -156,10 +156,13 @@ export class Impatience implements Disposable {
   }
 
   #count(thread: number, wasSent: boolean): void {
+    const { clock, system } = this.#run;
     this.counts.abandoned++;
     if (wasSent) this.counts.sent++;
     this.#reopening.add(thread);
-    this.#restsUntilNs = this.#run.clock.now() + GAP_MS * NS_PER_MS;
+    // A client that is a slow program gets the time to start before the next one has to.
+    const gapMs = Math.max(GAP_MS, (system.client.startMs?.(this.#run) ?? 0) / 2);
+    this.#restsUntilNs = clock.now() + gapMs * NS_PER_MS;
   }
 }
 

@@ -1,4 +1,4 @@
-import { messageOf, type Node } from '../../src/internal.js';
+import { messageOf, type Node } from '../../src/index.js';
 
 /** What `Node.seenClocks` returns. */
 export type SeenClocks = Readonly<Record<string, string>>;

@@ -1,10 +1,7 @@
 import {
   clientNodes,
-  extendCalls,
   FaultlineError,
   NS_PER_MS,
-  plural,
-  stretched,
   type ClientLinkFault,
   type ClientLinks,
   type Fault,
@@ -13,7 +10,8 @@ import {
   type MessageFault,
   type MessageHit,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { extendCalls, plural, stretched } from '../../src/internal.js';
 import { onceMet } from '../shared/link-evidence.js';
 import { recordedHits } from '../shared/recorded-hits.js';
 

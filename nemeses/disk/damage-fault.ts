@@ -1,6 +1,4 @@
 import {
-  bearable,
-  kindOfFile,
   majoritySize,
   messageOf,
   minoritySize,
@@ -11,7 +9,8 @@ import {
   type FaultValue,
   type Node,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { bearable, kindOfFile } from '../../src/internal.js';
 import {
   ALIVE,
   comebackOf,

@@ -6,7 +6,6 @@ import {
   grudgeFaults,
   grudgeRecord,
   muteFirst,
-  nodesOutOfScope,
   oneWay,
   type Fault,
   type FaultEnd,
@@ -18,7 +17,8 @@ import {
   type LinkName,
   type Random,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { nodesOutOfScope } from '../../src/internal.js';
 import { changes, onceMet, seenPassing, snapshot, sumOf, type Snapshot } from '../shared/link-evidence.js';
 
 const OWNER = 'nemesis/jam';

@@ -1,15 +1,12 @@
 import { z } from 'zod';
 import {
-  bearable,
   chooseTargets,
   defineNemesis,
   FaultlineError,
   messageOf,
   minoritySize,
-  nodesInScope,
   releaseNode,
   reserveNode,
-  restoringMs,
   slowStartMs,
   type FaultEnd,
   type FaultKind,
@@ -18,7 +15,8 @@ import {
   type Members,
   type Node,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { bearable, nodesInScope, restoringMs } from '../../src/internal.js';
 import { comebackOf, comebackWords, evidenceOf, killForSure, NodeFault, type Findings } from '../shared/node-fault.js';
 
 /** The timeout for one membership change under other faults. Systems that start slowly get more time. */

@@ -3,9 +3,7 @@ import {
   defineNemesis,
   grudgeFaults,
   grudgeRecord,
-  joinKind,
   messageOf,
-  nodesInScope,
   type AppliedFaults,
   type Fault,
   type FaultEnd,
@@ -13,7 +11,8 @@ import {
   type LinkFault,
   type LinkName,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { joinKind, nodesInScope } from '../../src/internal.js';
 import {
   changes,
   onceMet,

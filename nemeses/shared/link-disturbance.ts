@@ -1,7 +1,6 @@
 import {
   aimAtLeader,
   messageOf,
-  nodesOutOfScope,
   type Fault,
   type FaultEnd,
   type FaultKind,
@@ -10,7 +9,8 @@ import {
   type LinkFault,
   type LinkName,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { nodesOutOfScope } from '../../src/internal.js';
 import {
   changes,
   onceMet,

@@ -1,5 +1,4 @@
 import {
-  callOff,
   chooseTargets,
   FaultlineError,
   heeding,
@@ -20,7 +19,8 @@ import {
   type ProgramState,
   type Run,
   type TargetRule,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { callOff } from '../../src/internal.js';
 
 /** The target sets for process faults. Faults that break the quorum are shorter, or the run would show very little. */
 const TARGET_KINDS = {

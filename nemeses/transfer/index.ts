@@ -1,7 +1,6 @@
 import {
   defineNemesis,
   messageOf,
-  stretched,
   waitUntil,
   whoLeads,
   type Fault,
@@ -9,7 +8,8 @@ import {
   type FaultStart,
   type FaultValue,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { stretched } from '../../src/internal.js';
 
 /** How long to wait for a leader. */
 const LEADS_MS = 3000;

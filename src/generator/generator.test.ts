@@ -4,9 +4,11 @@ import {
   any,
   clients,
   concat,
+  concurrentKeys,
   delay,
   limit,
   mix,
+  nemeses,
   repeat,
   reserve,
   stagger,
@@ -16,7 +18,7 @@ import {
   type SimulationOptions,
   type Source,
 } from './index.js';
-import { MS, r, drawn, nemeses, run, invocations, chance } from './testing/run.js';
+import { MS, r, drawn, run, invocations, chance } from './testing/run.js';
 import { terminating } from './testing/arbitrary.js';
 
 describe('every generator', () => {
@@ -33,6 +35,12 @@ describe('every generator', () => {
           c,
         ),
       ),
+    },
+    {
+      weight: 1,
+      arbitrary: fc
+        .tuple(fc.integer({ min: 1, max: 3 }), terminating)
+        .map(([threads, child]) => clients(concurrentKeys(threads, ['k', 'l', 'm'], () => child))),
     },
     {
       weight: 1,

@@ -1,6 +1,5 @@
 import {
   defineClient,
-  EVENTUAL,
   exchangerFor,
   failed,
   messageOf,
@@ -10,7 +9,8 @@ import {
   type Exchanger,
   type Key,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { EVENTUAL } from '../../src/internal.js';
 import { etcdOptions } from './etcd-options.js';
 import { Gateway } from './gateway.js';
 import { GrantLease, leaseFor, LeaseKeeper } from './lease.js';

@@ -4,15 +4,14 @@ import {
   isRecord,
   labelOf,
   messageOf,
-  plural,
-  pollerFor,
   type Client,
   type DatabaseFacts,
   type DeployedSystem,
   type Node,
   type NodeStatus,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { plural, pollerFor } from '../../src/internal.js';
 import {
   builtIn,
   CHOOSE_NODES,

@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { NeedsClient, type Node } from '../../src/internal.js';
+import type { Node } from '../../src/index.js';
+import { NeedsClient } from '../../src/internal.js';
 import { Connections, type Hello } from './connections.js';
 import { knownMongodb } from './known.js';
 

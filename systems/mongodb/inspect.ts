@@ -1,4 +1,5 @@
-import { andList, formatDuration, plural, type DatabaseFacts, type Node } from '../../src/internal.js';
+import type { DatabaseFacts, Node } from '../../src/index.js';
+import { andList, formatDuration, plural } from '../../src/internal.js';
 import { unrelated, withClients } from '../deployed.js';
 import { compatibleSummary, severalWriters, testedWith, type Compatible } from '../shared/compatible.js';
 import { compatibleOf } from './compatible.js';

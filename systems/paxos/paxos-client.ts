@@ -1,9 +1,7 @@
 import { z } from 'zod';
 import {
-  DELETE_KEY,
   exchangerFor,
   isRecord,
-  READ_REPLICA,
   type Call,
   type Client,
   type ClientAdapter,
@@ -15,7 +13,8 @@ import {
   type OpError,
   type Outcome,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { DELETE_KEY, READ_REPLICA } from '../../src/internal.js';
 import { compiledWhenHot } from '../shared/compiled.js';
 import { paxosOptions, type PaxosOptions } from './paxos-options.js';
 

@@ -1,4 +1,5 @@
-import { plural, type Call, type Client, type FaultlineError, type Outcome, type Run } from '../../src/internal.js';
+import type { Call, Client, FaultlineError, Outcome, Run } from '../../src/index.js';
+import { plural } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
 import { RECOVERY_MS } from './index.js';
 import { EXEMPT, limitReached, type Policy } from './policy.js';

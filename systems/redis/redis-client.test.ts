@@ -7,7 +7,7 @@ import {
   type Node,
   type Outcome,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
 import { redisClients } from './redis-client.js';
 import { FakeServer } from './testing/fake-server.js';
 

@@ -1,8 +1,5 @@
 import {
-  EVENTUAL,
   messageOf,
-  NO_REPLICA,
-  READ_REPLICA,
   waitUntil,
   type Call,
   type Client,
@@ -12,7 +9,8 @@ import {
   type Node,
   type Outcome,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { EVENTUAL, NO_REPLICA, READ_REPLICA } from '../../src/internal.js';
 import { RedisConnection, type Exchange } from './connection.js';
 import { needsOlder, operationOf, OPERATIONS, outcomeOf, type RedisOperation } from './operations.js';
 import { redisOptions, type RedisOptions } from './redis-options.js';

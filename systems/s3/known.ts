@@ -1,18 +1,15 @@
 import { z } from 'zod';
 import {
   defineDatabase,
-  isAddressedByUser,
   labelOf,
   messageOf,
-  ownershipOf,
-  plural,
   type DatabaseFacts,
   type DeployedSystem,
   type Endpoint,
   type Node,
-  type Owned,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { isAddressedByUser, ownershipOf, plural, type Owned } from '../../src/internal.js';
 import { firstBytes, namespaceOf, refusal, storedSurvival, withClients } from '../deployed.js';
 import { budgetSentence, meterFor } from './budget.js';
 import { S3Client } from './client.js';
@@ -146,7 +143,7 @@ const footprint: NonNullable<DeployedSystem['footprint']> = (id, plan) => {
     bucket === undefined
       ? `to a new bucket, ${namespaceOf({ id })}, and removes it afterward`
       : `under ${namespaceOf({ id })}/ in the bucket ${bucket}, and removes that afterward`;
-  const hasBudget = plan !== undefined && mayCostMoney(plan);
+  const hasBudget = plan !== undefined && mayCostMoney({ provider: plan.cluster, ownership: plan.ownership });
   return hasBudget ? `${place}. ${budgetSentence(plan)}` : place;
 };
 

@@ -3,7 +3,8 @@
  * client works on them. Nothing that faultline knows about the original does.
  */
 import { z } from 'zod';
-import { NeedsClient, type Node } from '../../src/internal.js';
+import type { Node } from '../../src/index.js';
+import { NeedsClient } from '../../src/internal.js';
 
 /** A row in the table of a protocol. */
 export interface Product {

@@ -1,4 +1,4 @@
-import type { Machine } from '../../src/internal.js';
+import type { Machine } from '../../src/index.js';
 
 /** Writes one line of JSON per event to standard output. */
 export interface Log {

@@ -2,15 +2,14 @@
 import {
   clientNodes,
   FaultlineError,
-  hasDisposableData,
   labelOf,
-  MEBIBYTE,
   NS_PER_MS,
   type Client,
   type ClientAdapter,
   type Node,
   type Run,
-} from '../../src/internal.js';
+} from '../../src/index.js';
+import { hasDisposableData, MEBIBYTE } from '../../src/internal.js';
 
 /** In bytes. Only a positive limit counts. */
 export interface Usage {

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { ownershipOn } from '../../runner/registry/cluster-facts.js';
 import { promiseOf, type Setup } from './isolation.js';
 import { hasAsyncCommits, setupOf, transactionParts, usualSetup } from './known-transactions.js';
 
@@ -52,12 +51,7 @@ it.each([
     const usual: Setup = { product: 'PostgreSQL', isolation: 'repeatable-read', reads: 'own', layout: 'replicas' };
     const setup = setupOf(usual, 'list-append', options);
     expect(
-      hasAsyncCommits(
-        setup,
-        failover,
-        { workload: 'list-append', systemOptions: options, nemeses },
-        { ownership: ownershipOn(provider) },
-      ),
+      hasAsyncCommits(setup, failover, { workload: 'list-append', systemOptions: options, nemeses }, { provider }),
     ).toBe(skips);
   },
 );

@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { hasDisposableData, type DeployedSystem, type Owned, type Run } from '../../src/internal.js';
+import type { DeployedSystem, Run } from '../../src/index.js';
+import { hasDisposableData, type Owned } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
 import { forKinds, LOSSES } from '../shared/advice.js';
 import { adviceOf, statementAdvice } from './advice.js';
@@ -104,9 +105,9 @@ export function transactionParts(
         ...forKinds(LOSSES, loss),
       };
     },
-    conditions: (run) => {
+    conditions: (run, provider) => {
       const setup = setupOf(usual, run.workload, run.systemOptions);
-      const mode = hasAsyncCommits(setup, failover, run, { ownership: run.ownership });
+      const mode = hasAsyncCommits(setup, failover, run, { provider, ownership: run.ownership });
       if (setup === undefined) return undefined;
       if (mode === false) return conditionsOf(setup, usual);
       return `${conditionsOf(setup, usual)}\n${ASYNC_COMMITS}${mode === 'flushed' ? FLUSHED : ''}`;

@@ -1,4 +1,5 @@
-import { andList, isRecord } from '../../src/internal.js';
+import { isRecord } from '../../src/index.js';
+import { andList } from '../../src/internal.js';
 
 /** A setting with which a power failure can do harm. */
 export interface Risk {

@@ -1,5 +1,5 @@
 import { Socket } from 'node:net';
-import { failed, heeding, isRecord, messageOf, type Endpoint } from '../../src/internal.js';
+import { failed, heeding, isRecord, messageOf, type Endpoint } from '../../src/index.js';
 
 export interface Account {
   readonly user: string;

@@ -1,4 +1,5 @@
-import { BANK, failed, RANGE_TXN, type Call } from '../../src/internal.js';
+import { failed, type Call } from '../../src/index.js';
+import { BANK, RANGE_TXN } from '../../src/internal.js';
 import type { Table } from './client.js';
 import { inSql, PREDICATES, type Isolation } from './isolation.js';
 import { quoted } from './quoted.js';

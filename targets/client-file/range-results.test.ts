@@ -1,13 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import {
-  isQueryStep,
-  realClock,
-  within,
-  type FaultlineError,
-  type Node,
-  type RangeStep,
-  type Run,
-} from '../../src/internal.js';
+import { realClock, within, type FaultlineError, type Node, type Run } from '../../src/index.js';
+import { isQueryStep, type RangeStep } from '../../src/internal.js';
 import { answers, applied, type Table } from '../../workloads/predicates/testing/store.js';
 import { readExports } from './exports.js';
 import { completedRanges } from './range-results.js';

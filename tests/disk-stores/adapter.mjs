@@ -1,5 +1,4 @@
-import { defineSystem } from 'faultline';
-import { exchangerFor } from '../../dist/src/control/http-client.js';
+import { defineSystem, exchangerFor } from 'faultline';
 
 const SERVER = new URL('server.mjs', import.meta.url);
 const LEASE_MS = 1500;

@@ -1,6 +1,5 @@
 // A client adds to the shard on its own node, and reads all shards.
-import { defineSystem, failed } from 'faultline';
-import { exchangerFor } from '../../dist/src/control/http-client.js';
+import { defineSystem, exchangerFor, failed } from 'faultline';
 import { runStore } from './store.mjs';
 
 const SERVER = new URL('server.mjs', import.meta.url);

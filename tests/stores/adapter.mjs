@@ -1,6 +1,5 @@
 // The adapter that a new user would write for store.mjs: it says nothing about failover. Its variants do.
-import { defineSystem } from 'faultline';
-import { exchangerFor } from '../../dist/src/control/http-client.js';
+import { defineSystem, exchangerFor } from 'faultline';
 import { runStore } from './store.mjs';
 
 const SERVER = new URL('server.mjs', import.meta.url);

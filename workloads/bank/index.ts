@@ -1,4 +1,5 @@
-import { BANK, gen, type Generator, type Workload } from '../../src/internal.js';
+import { gen, type Generator, type Workload } from '../../src/index.js';
+import { BANK } from '../../src/internal.js';
 import { perClient, untilOk } from '../shared/final-phase.js';
 import { withLongReaders } from '../shared/long-readers.js';
 

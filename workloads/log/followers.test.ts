@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { followersChecker } from '../../checkers/log/followers.js';
 import { log } from '../../checkers/log/index.js';
-import { COMPACTED, FOLLOWERS, gen, History, type CheckContext, type Op, type Run } from '../../src/internal.js';
+import { gen, History, type CheckContext, type Op, type Run } from '../../src/index.js';
+import { COMPACTED, FOLLOWERS } from '../../src/internal.js';
 import { followersLoad } from './followers.js';
 import { logWorkload } from './index.js';
 

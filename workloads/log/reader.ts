@@ -1,15 +1,6 @@
 /** What the load and the final phase share: a client's place in a partition and in its group. */
-import {
-  COMPACTED,
-  exactNumber,
-  isNumber,
-  JOIN,
-  LOG_PARTITIONS,
-  wholeNumber,
-  type Op,
-  type OpDraft,
-  type Run,
-} from '../../src/internal.js';
+import { isNumber, wholeNumber, type Op, type OpDraft, type Run } from '../../src/index.js';
+import { COMPACTED, exactNumber, JOIN, LOG_PARTITIONS } from '../../src/internal.js';
 
 const GROUP = 'g1';
 

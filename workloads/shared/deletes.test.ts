@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { DELETE_KEY, gen, isDoomed, type Op, type Run } from '../../src/internal.js';
+import { gen, type Op, type Run } from '../../src/index.js';
+import { DELETE_KEY, isDoomed } from '../../src/internal.js';
 import { withDeletes } from './deletes.js';
 
 /** The invocations on doomed keys in 40 s, at 100 operations a second. */

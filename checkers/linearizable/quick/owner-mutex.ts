@@ -1,4 +1,5 @@
-import { OUTCOME, showTime, type Op, type Operation } from '../../../src/internal.js';
+import { OUTCOME, type Op, type Operation } from '../../../src/index.js';
+import { showTime } from '../../../src/internal.js';
 import { showProcess, showValue } from '../../shared/words.js';
 import { operationOf, PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { about, argumentId, invalid, nameOf, NONE, notApplicable } from './shared.js';

@@ -1,4 +1,5 @@
-import { BORROWED_NODES, defineCluster, instanceOf, realClock } from '../../../src/internal.js';
+import { defineCluster, realClock } from '../../../src/index.js';
+import { BORROWED_NODES, instanceOf } from '../../../src/internal.js';
 import { examineDocker } from '../examine.js';
 import { findImage } from '../image/ensure.js';
 import { ON_ENGINE } from '../index.js';

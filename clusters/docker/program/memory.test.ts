@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { Obstacle, realClock } from '../../../src/internal.js';
+import { realClock } from '../../../src/index.js';
+import { Obstacle } from '../../../src/internal.js';
 import type { ProgramContainer } from './container.js';
 import { exhaustMemory } from './memory.js';
 

@@ -1,4 +1,5 @@
-import { FaultlineError, Obstacle, waitUntil, type Clock } from '../../../src/internal.js';
+import { FaultlineError, waitUntil, type Clock } from '../../../src/index.js';
+import { Obstacle } from '../../../src/internal.js';
 import { reasonOf } from '../deadline.js';
 import type { ProgramContainer } from './container.js';
 

@@ -1,7 +1,6 @@
 import type { Socket } from 'node:net';
 import {
   FaultlineError,
-  Random,
   type Alias,
   type AppliedFaults,
   type Clock,
@@ -12,7 +11,8 @@ import {
   type LinkStats,
   type MessageHit,
   type Net,
-} from '../../../src/internal.js';
+  Random,
+} from '../../../src/index.js';
 import { takeAllHits } from '../../shared/links/message-hits.js';
 import { addressIn, RESERVED, unusedRange } from '../../shared/links/subnet.js';
 import { LinkProber } from './probe.js';

@@ -1,4 +1,5 @@
-import { andList, plural, type Deployment, type Instance } from '../../../src/internal.js';
+import type { Deployment, Instance } from '../../../src/index.js';
+import { andList, plural } from '../../../src/internal.js';
 import { productOf } from './candidate.js';
 import { mayBeNode, storesUsing } from './clusters.js';
 import { instanceCount, isNoServer, namesOf, type Classified, type Group } from './kinds.js';

@@ -1,7 +1,5 @@
 import {
   FaultlineError,
-  groupBy,
-  stretched,
   type AppliedFaults,
   type Clock,
   type LinkFault,
@@ -10,7 +8,8 @@ import {
   type LinkStats,
   type MessageHit,
   type Net,
-} from '../../../src/internal.js';
+} from '../../../src/index.js';
+import { groupBy, stretched } from '../../../src/internal.js';
 import { allOf, Turns } from '../async.js';
 import type { Incoming, LINK_REQUESTS, LinkCounts, Peer } from '../helpers/agent-requests.js';
 import type { Calls } from '../helpers/requests.js';

@@ -1,7 +1,8 @@
 import type { Document } from 'mongodb';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { isUsageError } from '../../../src/errors.js';
-import { adminCallsOf, type Node } from '../../../src/internal.js';
+import type { Node } from '../../../src/index.js';
+import { adminCallsOf } from '../../../src/internal.js';
 import { Connections, type Hello } from '../connections.js';
 import { knownMongodb } from '../known.js';
 

@@ -1,5 +1,6 @@
 /** Sorts the nodes of a sharded cluster into routers and replica sets, and checks that each set works. */
-import { andList, FaultlineError, labelOf } from '../../../src/internal.js';
+import { FaultlineError, labelOf } from '../../../src/index.js';
+import { andList } from '../../../src/internal.js';
 import { refusal } from '../../deployed.js';
 import { isRouter, requireReady, type Member } from '../members.js';
 

@@ -1,4 +1,5 @@
-import { labelOf, plural, SeparateServers, type DatabaseFacts, type Node } from '../../../src/internal.js';
+import { labelOf, type DatabaseFacts, type Node } from '../../../src/index.js';
+import { plural, SeparateServers } from '../../../src/internal.js';
 import { isContainer, refusal, unrelated } from '../../deployed.js';
 import { CLUSTER_POWER_RISK, powerRisk } from '../power.js';
 import { introduction } from './compatible.js';

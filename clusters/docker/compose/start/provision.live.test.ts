@@ -10,7 +10,7 @@ import {
   type FaultlineError,
   type Node,
   type ProvisionRequest,
-} from '../../../../src/internal.js';
+} from '../../../../src/index.js';
 import { everythingLabelled } from '../../clean.js';
 import { connectEngine } from '../../engine/connect.js';
 import { ensureImage } from '../../image/ensure.js';
