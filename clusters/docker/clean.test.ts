@@ -10,6 +10,7 @@ function engine(runId: string, controller = 'elsewhere 1 1'): Docker {
     listContainers: async () => [
       { Id: 'c1', Names: ['/faultline-x-n1'], State: 'running', Labels: labels },
       { Id: 'c2', Names: ['/users-copy-of-n1'], State: 'running', Labels: labels },
+      { Id: 'c3', Names: ['/users-copy-of-db'], State: 'running', Labels: { ...labels, [LABEL.role]: 'exec' } },
     ],
     listNetworks: async () => [{ Id: 'w1', Name: 'faultline-x', Labels: labels }],
     listVolumes: async () => ({ Volumes: [] }),
@@ -25,6 +26,12 @@ it('reports failed removals separately from successful ones', async () => {
   expect(failed).toEqual([expect.stringMatching(/^could not remove network faultline-x of run x: .*active endpoints/)]);
   expect(await cleanEngine(engine('x'), { dryRun: true, runId: 'x' })).toHaveLength(2);
   expect(await cleanEngine(engine('x'), { dryRun: false, runId: 'another' })).toEqual([]);
+});
+
+it('removes a container that Compose has named in lower case', async () => {
+  expect(await cleanEngine(engine('X'), { dryRun: false, runId: 'X' })).toEqual([
+    'removed container faultline-x-n1 (running) of run X',
+  ]);
 });
 
 it('lists and removes a killed run, but not a live one or one of another host', async () => {

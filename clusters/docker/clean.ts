@@ -107,10 +107,10 @@ export async function everythingLabelled(docker: Docker): Promise<readonly Left[
 }
 
 /**
- * After `docker commit` of a node, the user's containers inherit the run's labels, so the name must match too. Only
- * helpers are exempt, because older versions did not name them.
+ * After `docker commit` of a node, the user's containers inherit the run's labels, so the name must match too. Compose
+ * writes the run's ID in lower case, and puts a prefix before the name while it replaces a container.
  */
 function isOurs({ Names, Labels }: Docker.ContainerInfo): boolean {
-  const prefix = `/faultline-${Labels[LABEL.run] ?? ''}-`;
-  return Labels[LABEL.role] === 'exec' || Names.some((name) => name.startsWith(prefix));
+  const stem = `faultline-${Labels[LABEL.run] ?? ''}`.toLowerCase();
+  return Names.some((name) => name.toLowerCase().includes(stem));
 }

@@ -8,7 +8,7 @@ import { Random, realClock, type Cluster, type Node } from '../../src/index.js';
 import { everythingLabelled } from './clean.js';
 import { connectEngine, type Engine } from './engine/connect.js';
 import { dockerProvider } from './index.js';
-import { LABEL, labelsOf } from './labels.js';
+import { helperIdentity, LABEL } from './labels.js';
 import { engineObstacle, provisioned } from './testing/engine.js';
 import { engineProxy, splitting } from './testing/engine-proxy.js';
 
@@ -180,7 +180,7 @@ describe.skipIf(obstacle !== undefined)(
         Image: image,
         Entrypoint: [],
         Cmd: ['sleep', '600'],
-        Labels: labelsOf(RUN, 'exec', 'n1'),
+        ...helperIdentity(RUN, 'stray', 'n1'),
         HostConfig: { NetworkMode: `faultline-${RUN}` },
       });
       await stray.start();
