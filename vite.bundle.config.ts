@@ -3,18 +3,6 @@ import { basename, join } from 'node:path';
 import { defineConfig, normalizePath, type Plugin } from 'vite';
 import manifest from './package.json' with { type: 'json' };
 
-/**
- * A module that only re-exports src/index.ts. An entry is always loaded whole, so if that file were the entry itself,
- * every checker that imports one function from it would load zod and the rest of the public API.
- */
-const PUBLIC_API = 'virtual:public-api';
-const publicApi: Plugin = {
-  name: 'public-api',
-  resolveId: (id) => (id === PUBLIC_API ? id : undefined),
-  load: (id) =>
-    id === PUBLIC_API ? `export * from ${JSON.stringify(join(import.meta.dirname, 'dist/src/index.js'))};` : undefined,
-};
-
 /** Gives d3-node only the parts of d3 that runner/report/charts/d3-node.d.ts declares, and a small DOM. */
 const D3_PARTS = join(import.meta.dirname, 'dist/d3-parts.js');
 const lightD3Node: Plugin = {
@@ -72,7 +60,7 @@ const scripts: Plugin = {
 const ENTRIES = {
   faultline: 'dist/commands/cli/process.js',
   controller: 'dist/commands/cli/controller-program.js',
-  index: PUBLIC_API,
+  index: 'dist/src/index.js',
   checkers: 'dist/checkers/library.js',
   ...systemPrograms(),
   'link-agent': 'dist/clusters/shared/helpers/agent-program.js',
@@ -142,7 +130,7 @@ const CHUNKS = [
   { name: 'secrets', test: /\/dist\/src\/secrets\// },
   {
     name: 'cli',
-    test: /\/node_modules\/commander\/|\/dist\/(runner\/shared\/(?!entropy|breach)|commands\/cli\/options\.js)/,
+    test: /\/node_modules\/commander\/|\/dist\/(runner\/shared\/(?!entropy|breach|fence)|commands\/cli\/options\.js)/,
   },
   {
     name: 'models',
@@ -151,6 +139,12 @@ const CHUNKS = [
   { name: 'formats', test: /\/dist\/runner\/formats\/(import\/open-history|read-history|scan\/scan-table)\.js$/ },
   { name: 'input', test: /\/dist\/commands\/check\/history-(input|path)\.js$/ },
   { name: 'maps', test: /\/dist\/runner\/formats\/scan\/scan-maps\.js$/ },
+  {
+    name: 'schemas',
+    test: /\/store\/(app-tests|budget|crash-points|families|migrate|portion|reach|schema|sources|stepping|timing)\.js/,
+    // The programs on nodes need zod without them.
+    includeDependenciesRecursively: false,
+  },
 ];
 
 /** Of our modules and those of d3 and @exodus, only the entries do anything when loaded. Unused ones are dropped. */
@@ -160,7 +154,7 @@ function mayHaveSideEffects(id: string): boolean {
 
 export default defineConfig({
   logLevel: 'warn',
-  plugins: [publicApi, lightD3Node, pythonPrograms, scripts],
+  plugins: [lightD3Node, pythonPrograms, scripts],
   build: {
     ssr: true,
     target: 'node26',

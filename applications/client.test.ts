@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { REMOTE_NODES } from '../src/control/ownership.js';
 import type { Node } from '../src/control/cluster.js';
 import type { Operation } from '../src/history/op.js';
 import type { AppApi, AppTest } from '../src/plugin/app-tests.js';
@@ -57,7 +58,12 @@ async function client(reply: (request: Received) => Reply, test: Partial<AppTest
   const whole = { actions: { act: post }, read: (api: AppApi) => api.get('/state'), always: () => true, ...test };
   const file = readAppFile('app.mjs', { ...exports, tests: { it: whole } });
   const node = { name: 'n1', index: 0, endpoint: () => ({ host: '127.0.0.1', port, basePath }) } as unknown as Node;
-  const run = { id: 'run', clock: realClock(), random: Random.fromSeed(1), cluster: { provider: 'at', nodes: [node] } };
+  const run = {
+    id: 'run',
+    clock: realClock(),
+    random: Random.fromSeed(1),
+    cluster: { provider: 'at', ownership: REMOTE_NODES, nodes: [node] },
+  };
   const session = new Session(file, run as unknown as Run);
   const { signal } = new AbortController();
   if (file.login !== undefined) await session.logIn(node, signal);

@@ -19,20 +19,6 @@ export const DRAFT_TEST = 'RENAME_ME';
 export const SETUP = 'setup';
 export const READ = 'read';
 
-/** Released files may use names close to these for their own purposes, such as `outcomeOf` or `status`. */
-const LATER_SETTINGS = [
-  'outcome',
-  'outside',
-  'noErrors',
-  'startEnv',
-  'startMs',
-  'alsoKill',
-  'mayReach',
-  'needsPrivileges',
-  'onlyInCopy',
-  'ignoredLogPatterns',
-] as const;
-
 const USUAL_CALLS = 16;
 const MAX_CALLS = 64;
 /** The scenarios of a test without rules grow with the cube of this number. */
@@ -266,9 +252,7 @@ function settingMeantBy(key: string, value: unknown): string | undefined {
   if (nearest === undefined) return undefined;
   const isClose = distance(key.toLowerCase(), nearest.toLowerCase()) <= 1;
   if (nearest in COMMAND_EXAMPLES) return isClose && typeof [value].flat()[0] === 'string' ? nearest : undefined;
-  const later = LATER_SETTINGS.find((setting) => setting === nearest);
-  if (later === undefined) return nearest;
-  return isClose && SETTINGS.shape[later].safeParse(value).success ? later : undefined;
+  return nearest;
 }
 
 function testsOf({ tests }: Exports): Exports {

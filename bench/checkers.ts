@@ -5,7 +5,7 @@ import { ednLine } from '../runner/formats/write-edn.js';
 import { lookUp } from '../runner/shared/suggest.js';
 import { storeEvents } from '../checkers/isolation/testing/store.js';
 import { MODELS } from '../checkers/model-table.js';
-import type { Op } from '../src/index.js';
+import type { Op } from '../src/internal.js';
 import { showCount } from '../src/text.js';
 import { generate, historyOf, type HistorySpec } from './histories.js';
 import { BANK, MEMBERS, ORDINARY, type Ordinary } from './ordinary.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { dockerProvider } from '../clusters/docker/index.js';
 import { engineObstacle } from '../clusters/docker/testing/engine.js';
-import { Random, realClock, type LinkFault } from '../src/index.js';
+import { Random, realClock, type LinkFault } from '../src/internal.js';
 
 const NODES = 5;
 const CHANGES = 100;

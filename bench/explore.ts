@@ -1,4 +1,4 @@
-import { exploreToEnd, type ExploreResult } from '../src/index.js';
+import { exploreToEnd, type ExploreResult } from '../src/internal.js';
 import { explorations } from '../runner/registry/built-ins.js';
 
 interface Row {

@@ -1,5 +1,5 @@
 import { longRun } from '../checkers/testing/long-run.js';
-import { Random, TableBuilder, type Op, type OpTable } from '../src/index.js';
+import { Random, TableBuilder, type Op, type OpTable } from '../src/internal.js';
 import type { Ordinary, Values } from './ordinary.js';
 
 /** Which operations a generated history has. */

@@ -4,11 +4,10 @@ import { join } from 'node:path';
 import {
   any,
   clients,
+  fromIterable,
   limit,
   mix,
-  nemeses,
   reserve,
-  sequentialKeys,
   sleep,
   timeLimit,
   type OpFunction,
@@ -64,10 +63,7 @@ export async function benchInterpreter(
 }
 
 function settings(): readonly (readonly [name: string, generator: Source, journal: boolean])[] {
-  const load = any(
-    nemeses(sleep(1e9)),
-    timeLimit(1e9, clients(sequentialKeys(endless(), () => limit(500, registerOps())))),
-  );
+  const load = any(sleep(1e9), timeLimit(1e9, clients(fromIterable(keyAfterKey()))));
   return [
     [
       'one repeated operation, no journal',
@@ -81,26 +77,29 @@ function settings(): readonly (readonly [name: string, generator: Source, journa
     ['register workload, journal on disk', limit(OPERATIONS, load), true],
     [
       'register workload, reserved threads, journal',
-      limit(OPERATIONS, clients(reserve([[3, write]], registerOps()))),
+      limit(OPERATIONS, clients(reserve([[3, write('k0')]], registerOps('k0')))),
       true,
     ],
   ];
 }
 
 /** Reads, writes and compare-and-set, as the register workload mixes them. */
-function registerOps(): Source {
-  return mix([read, write, cas], [3, 2, 1]);
+function registerOps(key: string): Source {
+  const read: OpFunction = () => ({ f: 'read', key });
+  const cas: OpFunction = (context) => ({
+    f: 'cas',
+    key,
+    value: [Math.floor(context.draw(0) * 1e6), Math.floor(context.draw(1) * 1e6)],
+  });
+  return mix([read, write(key), cas], [3, 2, 1]);
 }
 
-const read: OpFunction = () => ({ f: 'read' });
-const write: OpFunction = (context) => ({ f: 'write', value: Math.floor(context.draw(0) * 1e6) });
-const cas: OpFunction = (context) => ({
-  f: 'cas',
-  value: [Math.floor(context.draw(0) * 1e6), Math.floor(context.draw(1) * 1e6)],
-});
+function write(key: string): OpFunction {
+  return (context) => ({ f: 'write', key, value: Math.floor(context.draw(0) * 1e6) });
+}
 
-function* endless(): Iterable<string> {
-  for (let i = 0; ; i++) yield `k${i}`;
+function* keyAfterKey(): Iterable<Source> {
+  for (let i = 0; ; i++) yield limit(500, registerOps(`k${i}`));
 }
 
 class InstantClient implements Client {

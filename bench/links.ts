@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readHistory } from '../runner/formats/read-history.js';
-import { EXIT, LINK_MODES, NS_PER_MS, realClock, type LinkMode } from '../src/index.js';
+import { EXIT, LINK_MODES, NS_PER_MS, realClock, type LinkMode } from '../src/internal.js';
 import { median } from './median.js';
 
 const ROUNDS = 5;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lookUp } from '../runner/shared/suggest.js';
-import type { Op, ProcessId } from '../src/index.js';
+import type { Op, ProcessId } from '../src/internal.js';
 import { showCount } from '../src/text.js';
 import { generate } from './histories.js';
 import { inTurn, optionOf, printProcess, runCommand, runNode, verdictOf, writeHistory } from './whole-process.js';

@@ -1,5 +1,5 @@
 import type { Service } from '../checkers/testing/long-run.js';
-import type { Op, Random } from '../src/index.js';
+import type { Op, Random } from '../src/internal.js';
 
 /** The number of distinct values that clients draw from, or `unique` to use each value once. */
 export type Values = number | 'unique';

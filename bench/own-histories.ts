@@ -1,5 +1,5 @@
 /** Generates histories of the models that a user might write, with one record for each operation. */
-import { Random, type ModelByAnswers } from '../src/index.js';
+import { Random, type ModelByAnswers } from '../src/internal.js';
 import { statesIn } from '../src/plugin/next-states.js';
 
 interface Call {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { ModelByAnswers } from '../src/index.js';
+import type { ModelByAnswers } from '../src/internal.js';
 import { showCount } from '../src/text.js';
 import { recordsOf, SUBJECTS, type Load } from './own-histories.js';
 import { median, optionOf, printProcess, runCommand, verdictOf, writeHistory } from './whole-process.js';

@@ -5,7 +5,7 @@ import { Option, program } from 'commander';
 import { execa } from 'execa';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 
 const SOURCES = 'bench/published';
 /** Inside the clone, a client that imports faultline gets this build. */

@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { ednOf } from '../runner/formats/write-edn.js';
 import { lookUp } from '../runner/shared/suggest.js';
 import { storeEvents } from '../checkers/isolation/testing/store.js';
-import type { Op, ProcessId } from '../src/index.js';
+import type { Op, ProcessId } from '../src/internal.js';
 import { showCount } from '../src/text.js';
 import { generate } from './histories.js';
 import { logRow } from './streams.js';

@@ -1,6 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { OWN_NODES } from '../src/control/ownership.js';
+import { USUAL_TRAITS } from '../src/history/harm.js';
 import { targetOf } from '../targets/target.js';
 import { ordinaryNemeses } from '../runner/run/plan/nemeses.js';
 import { Pool } from '../commands/search/pool.js';
@@ -70,9 +72,11 @@ function plansOf(faults: Faults, count: number): readonly StoredPlan[] {
     systemOptions: {},
     bugs: [],
     cluster: 'sim',
+    ownership: OWN_NODES,
     nodes: NODES,
     workload: 'register',
     nemeses: faults === 'none' ? [] : ordinaryNemeses().map(({ name }) => name),
+    nemesisTraits: USUAL_TRAITS,
     timeMs: SECONDS * 1000,
     concurrency: CLIENTS,
     rate: RATE,

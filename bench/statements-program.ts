@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { StatementProxy } from '../clusters/shared/statements/proxy.js';
-import type { Endpoint, Protocol } from '../src/index.js';
+import type { Endpoint, Protocol } from '../src/internal.js';
 
 const HOST = '127.0.0.1';
 

@@ -4,7 +4,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import * as pg from '../clusters/shared/statements/testing/postgres.js';
 import { aggregate, command, lines } from '../clusters/shared/statements/testing/redis.js';
-import type { Protocol } from '../src/index.js';
+import type { Protocol } from '../src/internal.js';
 import { median } from './median.js';
 
 const PROGRAM = fileURLToPath(new URL('statements-program.js', import.meta.url));

@@ -7,7 +7,7 @@ import { logBroker, type LogBug } from '../checkers/delivery/testing/log-broker.
 import { queueBroker, type QueueBug } from '../checkers/delivery/testing/queue-broker.js';
 import { Dice, simulate } from '../checkers/delivery/testing/simulation.js';
 import { transactionalBroker, type TransactionBug } from '../checkers/delivery/testing/transactional-broker.js';
-import type { Op } from '../src/index.js';
+import type { Op } from '../src/internal.js';
 import { showCount } from '../src/text.js';
 import { median, printProcess, runCommand, runNode, verdictOf, writeHistory } from './whole-process.js';
 

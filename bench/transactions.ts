@@ -7,7 +7,7 @@ import type { IsolationLevel } from '../checkers/isolation/levels.js';
 import { blindEvents, type BlindOptions } from '../checkers/isolation/testing/blind-writes.js';
 import { storeEvents, type StoreOptions } from '../checkers/isolation/testing/store.js';
 import { showCount } from '../src/text.js';
-import type { Op } from '../src/index.js';
+import type { Op } from '../src/internal.js';
 import { rangeStoreEvents, type RangeStoreOptions } from '../workloads/predicates/testing/store.js';
 import {
   inTurn,

@@ -1,4 +1,4 @@
-import type { CheckResult, Operation, OpTable } from '../src/index.js';
+import type { CheckResult, Operation, OpTable } from '../src/internal.js';
 import { LEVELS, weakerPromises } from './consistency/index.js';
 import { promisesNear } from './consistency/neighborhood.js';
 import { checkInParallel, checkTable } from './linearizable/check.js';

@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { FaultlineError, type CheckContext, type Checker, type CheckResult, type Verdict } from '../src/index.js';
-import { deadlineIn } from '../src/internal.js';
+import {
+  deadlineIn,
+  FaultlineError,
+  type CheckContext,
+  type Checker,
+  type CheckResult,
+  type Verdict,
+} from '../src/internal.js';
 import { judge } from './combine.js';
 import { checkerOf, checkers, standardCheckers } from './index.js';
 import { CONTEXT, history } from './testing/script.js';
@@ -134,10 +140,10 @@ describe('judge', () => {
     [{ reason: 'too slow' }, 'reason is invalid'],
     [{ figures: [{ label: 'share', value: NaN }] }, 'figures.0.value is invalid (expected a finite number'],
     [{ details: [1] }, 'details is invalid'],
-  ])('keeps the verdict in spite of %j, and says what it has left out', async (more, flaw) => {
+  ])('treats a result with %j as a crash too, and names the field', async (more, flaw) => {
     const { valid, outcomes } = await of(returning({ ...GOOD, ...more }));
-    const figures = [{ label: 'ignored in the result of mine', value: expect.stringContaining(flaw) as string }];
-    expect([valid, outcomes[0]]).toEqual([false, expect.objectContaining({ result: { ...GOOD, figures } })]);
+    const error = expect.stringContaining(`the checker mine returned a malformed result: ${flaw}`) as string;
+    expect([valid, outcomes]).toMatchObject(['unknown', [{ status: 'crash', error }]]);
   });
 
   it('accepts undefined for an optional field, further fields, and any details', async () => {

@@ -1,15 +1,20 @@
 import {
+  deadlineIn,
   EXIT,
   FaultlineError,
+  leavingTime,
   mergeVerdicts,
   messageOf,
+  msLeft,
+  untilAsync,
+  usableResult,
   type CheckContext,
   type Checker,
   type CheckResult,
+  type Deadline,
   type History,
   type Verdict,
-} from '../src/index.js';
-import { deadlineIn, leavingTime, msLeft, untilAsync, usableResult, type Deadline } from '../src/internal.js';
+} from '../src/internal.js';
 import { unlessMistyped } from './linearizable/validate.js';
 import { outOfTime } from './shared/budget.js';
 import { NO_VERDICT } from './shared/no-verdict.js';

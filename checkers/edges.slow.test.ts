@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { tableOf, type Op } from '../src/index.js';
+import { tableOf, type Op } from '../src/internal.js';
 import { modelOf } from './linearizable/models/index.js';
 import { objectsOf } from './linearizable/object-history.js';
 import { historyOf, operationsOf, type Machine } from './testing/arbitrary.js';

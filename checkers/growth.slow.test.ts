@@ -1,6 +1,6 @@
 // @module-tag own-process
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { CheckerRef, History } from '../src/index.js';
+import type { CheckerRef, History } from '../src/internal.js';
 import { checkerOf, judge, standardCheckers } from './index.js';
 import { CallCounter, withoutArrays } from './testing/effort.js';
 import { faultyRun, type RunWorkload } from './testing/faulty-run.js';

@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { FaultlineError, type Checker, type CheckerRef } from '../src/index.js';
-import { OBJECT_PROMISES, type ObjectPart } from '../src/internal.js';
+import { FaultlineError, OBJECT_PROMISES, type Checker, type CheckerRef, type ObjectPart } from '../src/internal.js';
 import { bank } from './bank/index.js';
 import { consistency, LEVELS } from './consistency/index.js';
 import { eventual } from './eventual/index.js';

@@ -2,8 +2,16 @@
  * The checkers as a library: `import { checkLinearizable, registerModel } from 'faultline/checkers'`. It starts no
  * processes, reads no files, and loads no npm packages. See docs/guide/history-files.md for examples.
  */
-import { assertModel, FaultlineError, tableOf, type CheckResult, type Operation, type OpTable } from '../src/index.js';
-import { transactionsOf, transactionTableOf } from '../src/internal.js';
+import {
+  assertModel,
+  FaultlineError,
+  tableOf,
+  transactionsOf,
+  transactionTableOf,
+  type CheckResult,
+  type Operation,
+  type OpTable,
+} from '../src/internal.js';
 import { checkHistory, checkHistorySync } from './check-history.js';
 import { judgeLevel, PROMISES, type Level } from './consistency/index.js';
 import { checkTransactions } from './isolation/check.js';
@@ -43,8 +51,8 @@ export {
   defineModel,
   FaultlineError,
   wrong,
-  type AnyOf,
   type Anomaly,
+  type AnyOf,
   type Key,
   type ModelByAnswers,
   type ModelBySteps,
@@ -53,13 +61,12 @@ export {
   type OpType,
   type Verdict,
   type Wrong,
-} from '../src/index.js';
-export { PROMISES, type Level } from './consistency/index.js';
+} from '../src/internal.js';
+export type { Level } from './consistency/index.js';
 // Programs may rely on this list being complete, so the minor levels can only be asked for by name.
 export { MAJOR_LEVELS as ISOLATION_LEVELS, type MajorLevel as IsolationLevel } from './isolation/levels.js';
 export type { Explained, ExplainedOperation, ExplainedStep } from './linearizable/explanation.js';
 export type { Model, ModelOp, AnyModel } from './linearizable/model.js';
-export { models } from './linearizable/models/index.js';
 export type { GivenHistory, HistoryCompletion, HistoryEvent, HistoryOperation } from './library/given-history.js';
 export { Recorder, type Recorded } from './library/recorder.js';
 export type { IsolationResult, LinearizabilityResult, LocatedAnomaly, Result } from './library/results.js';
@@ -136,7 +143,7 @@ function* linearizability(
 }
 
 /**
- * Checks a promise weaker than linearizability (see PROMISES) on registers with read, write and cas. Each process is a
+ * Checks a promise weaker than linearizability (see `Level`) on registers with read, write and cas. Each process is a
  * session. Throws FaultlineError (usage) for an unknown level, for a history without processes, and in the same cases
  * as checkLinearizable.
  */

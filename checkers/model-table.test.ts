@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckerRef } from '../src/index.js';
+import type { CheckerRef } from '../src/internal.js';
 import { DELIVERY_PROMISES } from './delivery/promises.js';
 import { checkerOf, LEVELS } from './index.js';
 import { modelFor, MODELS, promisesOf } from './model-table.js';

@@ -1,5 +1,12 @@
-import type { CheckerRef, CheckResult, Operation, OpTable, Workload } from '../src/index.js';
-import { LOG_OPERATIONS, RANGE_TXN } from '../src/internal.js';
+import {
+  LOG_OPERATIONS,
+  RANGE_TXN,
+  type CheckerRef,
+  type CheckResult,
+  type Operation,
+  type OpTable,
+  type Workload,
+} from '../src/internal.js';
 import { checkHistory } from './check-history.js';
 import { PROMISES as LEVELS, type Level } from './consistency/levels.js';
 import { judgeLevel } from './consistency/weaker-promises.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { History } from '../src/index.js';
+import type { History } from '../src/internal.js';
 import { coverage, liveness, stats } from './index.js';
 import {
   NODES,

@@ -1,7 +1,7 @@
 /** A finding that stands in the beginning of a history must make the whole history invalid. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { History, Random, type Checker, type Op } from '../src/index.js';
+import { History, Random, type Checker, type Op } from '../src/internal.js';
 import { BOTH_TIERS, cases } from '../tests/long-runs.js';
 import { LEVELS } from './consistency/index.js';
 import { litmusHistories, weakHistories } from './consistency/testing/machines.js';

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, NS_PER_MS, realClock, tableOf, type Clock, type Op } from '../src/index.js';
-import { transactionsOf } from '../src/internal.js';
+import { History, NS_PER_MS, realClock, tableOf, transactionsOf, type Clock, type Op } from '../src/internal.js';
 import { judgeLevel, LEVELS } from './consistency/index.js';
 import { isLinearizable } from './consistency/stronger.js';
 import { stepsOf } from './consistency/steps.js';

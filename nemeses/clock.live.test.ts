@@ -1,7 +1,7 @@
 // @module-tag waiting
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import fc from 'fast-check';
-import { FaultlineError, Random, type FaultEnd } from '../src/index.js';
+import { FaultlineError, Random, type FaultEnd } from '../src/internal.js';
 import { clockSupport } from '../clusters/shared/clocks/node-clock.js';
 import { DriftWatch, OffsetWatch, readClock, type Reading } from './clock/observe.js';
 import { clockNemesis } from './clock/index.js';

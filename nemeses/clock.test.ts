@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { realClock, type Run } from '../src/index.js';
+import { realClock, type Run } from '../src/internal.js';
 import { clockNemesis } from './clock/index.js';
 import { AtWork } from './testing/run.js';
 

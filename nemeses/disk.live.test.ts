@@ -1,7 +1,7 @@
 import { readFile, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Random, type Disk, type Node } from '../src/index.js';
+import { Random, type Disk, type Node } from '../src/internal.js';
 import { tracerSupport } from '../clusters/shared/disks/tracer.js';
 import { drawLuck } from './disk/damage-kinds.js';
 import { diskNemesis } from './disk/index.js';

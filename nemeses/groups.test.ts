@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { gen, Random, type Nemesis, type Run } from '../src/index.js';
-import { scopeIn } from '../src/internal.js';
+import { gen, Random, scopeIn, type Nemesis, type Run } from '../src/internal.js';
 import { killNemesis } from './kill/index.js';
 import { partitionNemesis } from './partition/index.js';
 import { pauseNemesis } from './pause/index.js';

@@ -16,7 +16,7 @@
  * - `healed.observed: false` means that healing could not be confirmed in time. The fault is no longer active unless
  *   the evidence says that a node could not be restarted or resumed. The next stop and `heal` retry those nodes.
  */
-import type { Nemesis } from '../src/index.js';
+import type { Nemesis } from '../src/internal.js';
 import { abandonNemesis } from './abandon/index.js';
 import { clockNemesis } from './clock/index.js';
 import { connectionNemesis } from './connection/index.js';

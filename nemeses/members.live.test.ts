@@ -1,7 +1,7 @@
 import { writeFile, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Random, type GeneratorContext, type Members, type Node } from '../src/index.js';
+import { Random, type GeneratorContext, type Members, type Node } from '../src/internal.js';
 import { killNemesis } from './kill/index.js';
 import { membersNemesis } from './members/index.js';
 import { AtWork, TestRun } from './testing/run.js';

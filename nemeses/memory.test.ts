@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import { FaultlineError, realClock, type Run } from '../src/index.js';
-import { Obstacle } from '../src/internal.js';
+import { FaultlineError, Obstacle, realClock, type Run } from '../src/internal.js';
 import { memoryNemesis } from './memory/index.js';
 import { AtWork } from './testing/run.js';
 

@@ -10,7 +10,7 @@ import {
   type Run,
   type System,
   type UpdateStep,
-} from '../src/index.js';
+} from '../src/internal.js';
 import { powerNemesis } from './power/index.js';
 import { lossWords } from './power/loss-words.js';
 import { recordOf } from './power/record.js';

@@ -1,6 +1,6 @@
 // @module-tag waiting
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { defineNemesis, Random, type StartedFault } from '../src/index.js';
+import { defineNemesis, Random, type StartedFault } from '../src/internal.js';
 import { killNemesis } from './kill/index.js';
 import { pauseNemesis } from './pause/index.js';
 import { AtWork, TestRun } from './testing/run.js';
@@ -270,7 +270,7 @@ describe('a nemesis with a start function', () => {
   });
 
   it('schedules no kind that the system does not promise to survive', () => {
-    const system = { ...test.run.system, unbearable: { 'custom one': 'no', 'custom all': 'no' } };
+    const system = { ...test.run.system, unbearable: { 'custom/one': 'no', 'custom/all': 'no' } };
     const schedule = defineNemesis(draft)
       .create({ ...test.run, system })
       .generator(Random.fromSeed(1));

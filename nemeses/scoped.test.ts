@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { gen, Random, type Run } from '../src/index.js';
-import { scopeIn, type ScopedFault } from '../src/internal.js';
+import { gen, Random, scopeIn, type Run, type ScopedFault } from '../src/internal.js';
 import { pauseNemesis } from './pause/index.js';
 import { AtWork } from './testing/run.js';
 import { OBJECT_STORE, stubRun } from './testing/stub-run.js';

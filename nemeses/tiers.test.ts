@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random, type Nemesis, type Run } from '../src/index.js';
-import { scopedRun } from '../src/internal.js';
+import { Random, scopedRun, type Nemesis, type Run } from '../src/internal.js';
 import { diskNemesis } from './disk/index.js';
 import { killNemesis } from './kill/index.js';
 import { membersNemesis } from './members/index.js';

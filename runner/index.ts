@@ -70,7 +70,7 @@ export { faultNames } from './store/fault-names.js';
 export { NodeNames } from './store/node-names.js';
 export type { Round as FaultRound, Step, When } from './store/rounds.js';
 export type { RunFolder } from './store/run-folder.js';
-export { ownershipIn, type Plan, type StoredPlan, type StoredResults } from './store/schema.js';
+export type { Plan, StoredPlan, StoredResults } from './store/schema.js';
 export type { Explained, Stepped, Trace, Traced, Verb } from './store/stepping.js';
 export { tiersOf } from './store/tiers.js';
 export { patienceIn, stallNote } from './store/wait-notes.js';

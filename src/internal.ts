@@ -1,104 +1,102 @@
-/** Tools that the built-in plug-ins share with the application. The package does not export them. */
-export { HANGING_MS } from './control/disk.js';
-export { OWED_DAMAGES } from './history/owed-damage.js';
-export { SPARED } from './control/cluster.js';
+/** All that the built-in plug-ins may use of `src/`. The package exports only index.ts. */
+export * from './control/capability.js';
+export * from './control/client-links.js';
+export type { ClientNetwork, ClientPlace, OutageKind, RunningClient } from './control/client-place.js';
+export * from './control/cluster.js';
+export { learnSecretsOfCommands, learnSecretsOfProgram } from './control/command-secrets.js';
+export type * from './control/deployment.js';
+export * from './control/disk.js';
+export * from './control/file-system.js';
+export { noteForwarder } from './control/forwarders.js';
+export * from './control/grudges.js';
+export * from './control/host-report.js';
+export * from './control/http-client.js';
+export { pollerFor } from './control/http-polls.js';
 export * from './control/instance-of.js';
+export * from './control/links.js';
 export * from './control/logged-error.js';
+export * from './control/machine.js';
+export * from './control/namespaces.js';
 export * from './control/needs-client.js';
 export { Obstacle } from './control/obstacle.js';
+export { isPredecessor } from './control/open-clusters.js';
 export * from './control/ownership.js';
+export { crashPointSchema, filePointSchema } from './control/point-schemas.js';
+export type * from './control/provider.js';
 export * from './control/separate-servers.js';
 export { argvOfLine, callsEngine, simpleCommandsIn, wordsIn, type Word } from './control/shell-words.js';
+export type * from './control/statements.js';
 export { PROTOCOLS } from './control/statements.js';
-export { shareOfEachTier, tiersBeside, storingTiers, tierOf } from './control/tiers.js';
+export { shareOfEachTier, storingTiers, tierOf, tiersBeside, type Tier, type TierDraft } from './control/tiers.js';
+export * from './control/write-cache.js';
 export * from './control/wrong-guess.js';
-export { hintOf } from './errors.js';
+export { decodeLeniently } from './decode.js';
+export { EXIT, FaultlineError, hintOf, isUsageError, messageOf } from './errors.js';
+export * from './explore/index.js';
 export * from './fence/kernel-fence.js';
 export * as libc from './fence/libc.js';
 export * from './fence/own-work.js';
 export * from './fence/permissions.js';
 export * from './fence/places.js';
 export * from './fence/rule.js';
-export * from './history/abandoned.js';
-export { disappearanceOf, hadNoOtherFault } from './history/abandoned-damage.js';
-export { ADMIN, isAdminEvent, isAdminValue, type AdminValue } from './history/admin.js';
-export { commonestErrorOf } from './history/commonest-error-of.js';
-export * from './history/deletes.js';
-export * from './history/replicas.js';
-export { NamedClients, type PassedOver } from './history/table/named-clients.js';
-export { errorIn } from './history/table/rows.js';
-export { withoutKeys } from './history/table/without-keys.js';
-export { holdsData } from './history/data-files.js';
 export { ask, tell, withKey, withRest, withThread } from './generator/ask.js';
 export { numbered } from './generator/concat.js';
-export { inForce } from './history/faults.js';
-export * from './history/group-by.js';
-export * from './history/call-text.js';
-export { isAddition, isReadStep, isTransaction, stepsOf, expectedValue, writtenValue } from './history/changes.js';
-export type { SetUse } from './history/unordered.js';
-export { CONNECTION, END_TRANSACTION, type RecordedHit } from './history/hits.js';
-export { keyedPair } from './history/keyed-pair.js';
-export { argumentOf } from './history/lone-completion.js';
-export type { DiskSpace } from './control/disk.js';
-export { isPredecessor } from './control/open-clusters.js';
-export * from './history/notes.js';
-export * from './history/objects.js';
-export { firstPosition, OperationList } from './history/operation-list.js';
-export { orderOf } from './history/order-of.js';
+export * as gen from './generator/index.js';
+export * from './generator/types.js';
+export { disappearanceOf, hadNoOtherFault } from './history/abandoned-damage.js';
+export * from './history/abandoned.js';
+export { ADMIN, isAdminEvent, isAdminValue, type AdminValue } from './history/admin.js';
+export { isAcknowledged, isAnswered, isDeclaredRefusal, isRefusal, reportsError } from './history/answered.js';
 export { callOrder, type CallColumns } from './history/call-order.js';
-export { searchTies, type TieOutcome } from './history/tie-search.js';
-export { STAND_INS, type StandIn } from './history/table/op-table.js';
-export { Ties } from './history/ties.js';
+export * from './history/call-text.js';
+export * from './history/canonical.js';
+export {
+  changesData,
+  expectedValue,
+  isAddition,
+  isReadStep,
+  isTransaction,
+  stepsOf,
+  writtenValue,
+  type ReadOnlyOperations,
+} from './history/changes.js';
+export { commonestErrorOf } from './history/commonest-error-of.js';
+export * from './history/commonest-error.js';
+export {
+  keyOfPoint,
+  kindOfFile,
+  POINT_SIDES,
+  STOPS,
+  type CrashPoint,
+  type FileError,
+  type FileOperation,
+  type FilePoint,
+} from './history/crash-points.js';
+export { holdsData } from './history/data-files.js';
+export { copyOf, mapLeaves, notData, withoutBigints } from './history/data.js';
+export * from './history/deletes.js';
+export { ExactNumber, exactNumber, isNumber, wholeNumber } from './history/exact-number.js';
+export {
+  anyInForce,
+  faultsOf,
+  inForce,
+  kindHit,
+  nemesisOf,
+  pairFaults,
+  type FaultAim,
+  type FaultPair,
+  type FaultPairs,
+  type RecordedFault,
+} from './history/faults.js';
+export { errorOf, FILE_ERROR_KIND } from './history/file-errors.js';
+export * from './history/group-by.js';
 export { harmByName } from './history/harm.js';
-export { RACE_KINDS, raceIn, STEERED, type RaceRecord, type RaceScene } from './history/race.js';
-export * from './history/ranges.js';
-export { isRace, scenesOf, type FaultScene } from './history/race-scenes.js';
-export type * from './history/reach.js';
-export { aboutGroupOf, groupNoun, needsNoNoun, scopedWord, scopeIn, type ScopedFault } from './history/scope.js';
-export { SpanIndex } from './history/spans.js';
-export * from './history/step-words.js';
-export * from './log-tail.js';
-export { forEachLine } from './plugin/lines.js';
-export { noteForwarder } from './control/forwarders.js';
-export { adminCallsOf } from './plugin/admin.js';
-export * from './plugin/bank.js';
-export { interceptCalls } from './plugin/call-interceptor.js';
-export { extendCalls, extraCallMs } from './plugin/call-patience.js';
-export { Failed, opErrorOf } from './plugin/client-errors.js';
-export { bearable } from './plugin/fault-limits.js';
-export { groupsOf } from './plugin/groups.js';
-export { knownGroups, rememberGroups } from './plugin/known-groups.js';
-export { PATIENCE_MS, restoringMs, startWaitMs } from './plugin/limits.js';
-export { nodesInScope, nodesOutOfScope, scopedRun } from './plugin/scoped-run.js';
-export { onSocketWrite } from './plugin/socket-writes.js';
-export { isTrialKey } from './plugin/trial-key.js';
-export { EVENTUAL } from './plugin/workload.js';
-export * from './text.js';
-export { pollerFor } from './control/http-polls.js';
-export { learnSecretsOfCommands, learnSecretsOfProgram } from './control/command-secrets.js';
-export { hide } from './secrets/hide.js';
-export { knownSecrets } from './secrets/known.js';
-export { isOrdinary, isSecretFileName, isSecretName } from './secrets/names.js';
-export { PasswordList, STAND_IN } from './secrets/password-list.js';
-export { secretsIn } from './secrets/search.js';
-export { HIDDEN, redactor, type Program } from './secrets/passwords.js';
-export { namesSecretFile } from './secrets/variables.js';
-export { decodeLeniently } from './decode.js';
-export { MEBIBYTE, readTextFile } from './text-file.js';
-export * from './time/retry.js';
-export * from './time/timeout-factor.js';
-export { compareTerms } from './history/terms.js';
-export { claimsToLead } from './plugin/leaders.js';
-export { callOff, heeding, timeoutError } from './time/within.js';
-export { usableResult } from './plugin/check-result.js';
-export { INITIAL, UNKNOWN_READ, type Transactions } from './history/transactions/transactions.js';
-export { storedSteps, transactionsOf, transactionTableOf } from './history/transactions/builder.js';
-export { MalformedTransaction } from './history/transactions/micro-ops.js';
-export { identity } from './history/table/values.js';
-export { listsOf, type ListBuilder } from './history/table/list-builder.js';
-export { copyOf } from './history/data.js';
-export { isSameValue } from './history/same-value.js';
-export { doubled, Pairs, widened } from './history/transactions/pairs.js';
+export { History } from './history/history.js';
+export { CONNECTION, END_TRANSACTION, type RecordedHit } from './history/hits.js';
+export * from './history/is-record.js';
+export { parseJson } from './history/json.js';
+export { keyedPair } from './history/keyed-pair.js';
+export { isBigintError, isLargeDouble, LargeIntegers, USE_BIGINT } from './history/large-integer.js';
 export { LOG_OPERATIONS, logStepsOf, malformedLogOperation } from './history/log/builder.js';
 export {
   COMPACTED,
@@ -110,43 +108,149 @@ export {
   type SilentFollowerNote,
 } from './history/log/followers.js';
 export { LOG_PARTITIONS } from './history/log/partitions.js';
-export { ABORT, JOIN, type LogStep, type Membership } from './history/log/transactions.js';
-export { exactNumber } from './history/exact-number.js';
 export { isPartition, OWN_KEY, SEND, STEPPED, type LogSteps } from './history/log/steps.js';
+export { ABORT, JOIN, type LogStep, type Membership } from './history/log/transactions.js';
+export { argumentOf } from './history/lone-completion.js';
 export { joinKind, namesNodes, type NodeGroups } from './history/node-groups.js';
+export * from './history/notes.js';
+export * from './history/objects.js';
+export * from './history/op.js';
+export { firstPosition, OperationList } from './history/operation-list.js';
+export { orderOf } from './history/order-of.js';
+export { OWED_DAMAGES } from './history/owed-damage.js';
+export * from './history/power.js';
+export { isRace, scenesOf, type FaultScene } from './history/race-scenes.js';
+export { RACE_KINDS, raceIn, STEERED, type RaceRecord, type RaceScene } from './history/race.js';
+export * from './history/ranges.js';
+export type * from './history/reach.js';
+export { SKIPPED, wasDeclined } from './history/refused-calls.js';
+export * from './history/replicas.js';
+export type { RecordedRequest } from './history/requests.js';
+export * from './history/rounds.js';
+export { isSameValue } from './history/same-value.js';
+export {
+  aboutGroupOf,
+  groupNoun,
+  needsNoNoun,
+  scopedWord,
+  scopeIn,
+  type Scope,
+  type ScopedFault,
+} from './history/scope.js';
+export * from './history/served-in-part.js';
+export { SpanIndex } from './history/spans.js';
+export * from './history/step-words.js';
+export * from './history/table/index.js';
+export { listsOf, type ListBuilder } from './history/table/list-builder.js';
+export { NamedClients, type PassedOver } from './history/table/named-clients.js';
+export { STAND_INS, type StandIn } from './history/table/op-table.js';
+export { errorIn } from './history/table/rows.js';
+export { identity } from './history/table/values.js';
+export { withoutKeys } from './history/table/without-keys.js';
+export { compareTerms } from './history/terms.js';
+export { searchTies, type TieOutcome } from './history/tie-search.js';
+export { Ties } from './history/ties.js';
+export * from './history/trace.js';
+export { storedSteps, transactionsOf, transactionTableOf } from './history/transactions/builder.js';
+export { MalformedTransaction } from './history/transactions/micro-ops.js';
+export { doubled, Pairs, widened } from './history/transactions/pairs.js';
+export { INITIAL, UNKNOWN_READ, type Transactions } from './history/transactions/transactions.js';
+export type { SetUse } from './history/unordered.js';
+export * from './log-tail.js';
+export * from './options/define-suite.js';
+export { adminCallsOf, defineAdmin, type Admin, type AdminCall } from './plugin/admin.js';
+export type * from './plugin/app-tests.js';
+export * from './plugin/bank.js';
+export { interceptCalls } from './plugin/call-interceptor.js';
+export { extendCalls, extraCallMs } from './plugin/call-patience.js';
+export { usableResult } from './plugin/check-result.js';
+export * from './plugin/checker.js';
+export { Failed, failed, neverConnected, opErrorOf } from './plugin/client-errors.js';
+export * from './plugin/client.js';
+export {
+  defineClient,
+  type CallOf,
+  type CallValues,
+  type ClientOperation,
+  type ClientParts,
+  type WrittenValue,
+} from './plugin/define-client.js';
+export * from './plugin/define-cluster.js';
+export { defineDatabase } from './plugin/define-database.js';
+export {
+  assertModel,
+  defineModel,
+  hasExactKey,
+  type Answer,
+  type ModelByAnswers,
+  type ModelBySteps,
+  type Seen,
+} from './plugin/define-model.js';
+export { defineNemesis, type FaultKind, type NemesisDraft, type StartedFault } from './plugin/define-nemesis.js';
+export { defineSystem, type CommandLine, type SystemDraft } from './plugin/define-system.js';
+export { defineChecker, defineWorkload } from './plugin/define.js';
+export type { Fault } from './plugin/fault-lifecycle.js';
+export { bearable } from './plugin/fault-limits.js';
+export {
+  aimAtLeader,
+  chooseTargets,
+  releaseNode,
+  reserveNode,
+  type FaultStart,
+  type TargetRule,
+} from './plugin/fault-targets.js';
+export { groupsOf } from './plugin/groups.js';
+export type * from './plugin/history-map.js';
+export type * from './plugin/known-database.js';
+export { knownGroups, rememberGroups } from './plugin/known-groups.js';
+export { claimsToLead } from './plugin/leaders.js';
+export * from './plugin/limits.js';
+export { forEachLine } from './plugin/lines.js';
+export type { LogPattern, LogPatterns } from './plugin/log-patterns.js';
+export * from './plugin/model.js';
+export * from './plugin/nemesis.js';
+export {
+  anyOf,
+  isMarked,
+  reasonsIn,
+  statesIn,
+  wrong,
+  type AnyOf,
+  type NextState,
+  type Wrong,
+} from './plugin/next-states.js';
+export * from './plugin/reach.js';
+export { nodesInScope, nodesOutOfScope, scopedRun } from './plugin/scoped-run.js';
+export { onSocketWrite } from './plugin/socket-writes.js';
+export * from './plugin/system.js';
+export { isTrialKey } from './plugin/trial-key.js';
+export * from './plugin/who-leads.js';
+export * from './plugin/workload.js';
+export * from './random/random.js';
+export { hide } from './secrets/hide.js';
+export { knownSecrets } from './secrets/known.js';
+export { isOrdinary, isSecretFileName, isSecretName } from './secrets/names.js';
+export { PasswordList, STAND_IN } from './secrets/password-list.js';
+export { HIDDEN, redactor, type Program } from './secrets/passwords.js';
+export { secretsIn } from './secrets/search.js';
+export { namesSecretFile } from './secrets/variables.js';
+export { MEBIBYTE, readTextFile } from './text-file.js';
+export * from './text.js';
+export * from './time/clock.js';
 export {
   beforeDeadline,
   deadlineIn,
   ifLate,
   ifTimeAllows,
   leavingTime,
-  OutOfTime,
   msLeft,
+  OutOfTime,
   unlessLate,
   until,
   untilAsync,
   type Deadline,
 } from './time/deadline.js';
-export { isAcknowledged, isDeclaredRefusal, reportsError } from './history/answered.js';
-export { SKIPPED, wasDeclined } from './history/refused-calls.js';
-export { crashPointSchema, filePointSchema } from './control/point-schemas.js';
-export type { Trap, TrapState } from './control/write-cache.js';
-export {
-  keyOfPoint,
-  kindOfFile,
-  POINT_SIDES,
-  STOPS,
-  type CrashPoint,
-  type FileError,
-  type FileOperation,
-  type FilePoint,
-} from './history/crash-points.js';
-export { errorOf, FILE_ERROR_KIND } from './history/file-errors.js';
-export type { ClientNetwork, ClientPlace, OutageKind, RunningClient } from './control/client-place.js';
-export { CLIENT_LINKS } from './control/capability.js';
-export type { ChildDeath, ChildWatchRequest } from './control/cluster.js';
-export { mapLeaves } from './history/data.js';
-export { ExactNumber } from './history/exact-number.js';
-export { isBigintError, isLargeDouble, LargeIntegers, USE_BIGINT } from './history/large-integer.js';
-export { hasExactKey, type Answer, type Seen } from './plugin/define-model.js';
-export { isMarked, reasonsIn, statesIn } from './plugin/next-states.js';
+export * from './time/retry.js';
+export * from './time/timeout-factor.js';
+export * from './time/wait.js';
+export * from './time/within.js';

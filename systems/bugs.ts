@@ -1,4 +1,4 @@
-import type { System } from '../src/index.js';
+import type { System } from '../src/internal.js';
 import { ETCD_BUGS } from './etcd/bugs.js';
 import { NATS_BUGS } from './nats/bugs.js';
 import { PAXOS_BUGS, PAXOS_CONTROLS } from './paxos/bugs.js';

@@ -1,4 +1,4 @@
-import type { DatabaseHints } from '../src/index.js';
+import type { DatabaseHints } from '../src/internal.js';
 import { knownEtcd } from './etcd/known.js';
 import { knownKafka } from './kafka/known.js';
 import { knownMariadb } from './mariadb/known.js';

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import type { Node } from '../src/index.js';
+import type { Node } from '../src/internal.js';
 import { flag, variable } from './deployed.js';
 
 afterEach(() => void vi.unstubAllEnvs());

@@ -6,6 +6,10 @@ import {
   FaultlineError,
   labelOf,
   messageOf,
+  ownershipOf,
+  readTextFile,
+  retry,
+  SeparateServers,
   whyUnreachable,
   within,
   type Database,
@@ -14,8 +18,7 @@ import {
   type Node,
   type Run,
   type System,
-} from '../src/index.js';
-import { ownershipOf, readTextFile, retry, SeparateServers } from '../src/internal.js';
+} from '../src/internal.js';
 
 const HANDSHAKE_MS = 2000;
 const MAX_GREETING_BYTES = 65_536;
@@ -199,7 +202,7 @@ async function areGone({ cluster }: Run): Promise<boolean> {
   return reasons.every((reason) => reason !== undefined);
 }
 
-/** Turns the answer that `inspect` stored into `survivesPower`. The plans of earlier versions have none. */
+/** Turns the answer that `inspect` stored, if any, into `survivesPower`. */
 export function storedSurvival({
   survivesPower: answer,
 }: Readonly<Record<string, unknown>>): Pick<System, 'survivesPower'> {

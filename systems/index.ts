@@ -1,4 +1,4 @@
-import type { System } from '../src/index.js';
+import type { System } from '../src/internal.js';
 import { BUNDLED } from './databases.js';
 import { paxosSystem } from './paxos/index.js';
 import { synodSystem } from './synod/index.js';

@@ -6,7 +6,15 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { EXIT, realClock, within, type KnownDatabase, type LiveInstance, type Node, type Run } from '../src/index.js';
+import {
+  EXIT,
+  realClock,
+  within,
+  type KnownDatabase,
+  type LiveInstance,
+  type Node,
+  type Run,
+} from '../src/internal.js';
 import { knownEtcd } from './etcd/known.js';
 import { knownNats } from './nats/known.js';
 import { knownRabbitmq } from './rabbitmq/known.js';

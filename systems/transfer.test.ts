@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { realClock, type Run } from '../src/index.js';
+import { realClock, type Run } from '../src/internal.js';
 import { transferLeadership as etcd } from './etcd/members.js';
 import { transferLeadership as paxos } from './paxos/members.js';
 

@@ -5,7 +5,6 @@ import { isBuiltInSystem, systems } from '../runner/registry/built-ins.js';
 import type { TargetNodes, TargetSystem } from '../runner/run/target.js';
 import { lookUp } from '../runner/shared/suggest.js';
 import type { StoredPlan } from '../runner/store/schema.js';
-import { withProgramStatus } from './adapter/program-status.js';
 import { withUsersRules } from './adapter/system.js';
 import { withoutNeedlessDetection } from './detection.js';
 import { withMembers } from './membership/system.js';
@@ -50,7 +49,7 @@ function systemOf(name: string, provider: ClusterProvider, code: UserCode | unde
   const system = lookUp('system', name, systems);
   if (code !== undefined) return withClientFile(system, code);
   const staysExact = isBuiltInSystem(system.name) || provider.virtual !== undefined;
-  return staysExact ? system : withProgramStatus(withUsersRules(system));
+  return staysExact ? system : withUsersRules(system);
 }
 
 /** faultline has made the data folders of these nodes, so it may empty them. */

@@ -4,7 +4,7 @@ import { ownershipOn } from '../runner/registry/cluster-facts.js';
 import type { TargetNodes, TargetSystem } from '../runner/run/target.js';
 import { formatDuration, plural } from '../runner/shared/text.js';
 import { nodesText, type StoredDeployed } from '../runner/store/deployed.js';
-import { ownershipIn, type Plan } from '../runner/store/schema.js';
+import type { Plan } from '../runner/store/schema.js';
 import { hinted, planned } from './deployment.js';
 import { sparedKinds } from './spared.js';
 import { deployedParts, describedSystem, usualFootprint } from './system.js';
@@ -43,7 +43,7 @@ export function deploymentTarget(
     describe: (plan, runId) => [
       `nodes: ${nodesText(deployed)}`,
       ...[conditions(plan) ?? []].flat(),
-      ownershipIn(plan).data === 'disposable' ? PRIVATE_COPY : loadLine(plan, footprint(plan, runId)),
+      plan.ownership.data === 'disposable' ? PRIVATE_COPY : loadLine(plan, footprint(plan, runId)),
     ],
     system,
     hasReadDetection: database !== undefined && code?.traits.detectionMs === undefined,
@@ -62,13 +62,13 @@ function loadLine(plan: Plan, data: string): string {
   const pace = rate === 0 ? 'as many operations as possible' : `${plural(rate, 'operation')} per second`;
   const length = leastTimeMs === undefined ? formatDuration(timeMs) : `${formatDuration(leastTimeMs)} or more`;
   const load = `load: ${pace} from ${plural(concurrency, 'client')} for ${length}. It writes ${data}.`;
-  const hitsClients = plan.nemeses.some((name) => plan.nemesisTraits?.[name]?.hitsClients);
+  const hitsClients = plan.nemeses.some((name) => plan.nemesisTraits[name]?.hitsClients);
   return hitsClients ? `${load} The clients abandon some writes midway, and reconnect.` : load;
 }
 
 /** The controls that a client file could still export. */
 function missingExports(plan: Plan, system: System): readonly string[] {
-  const mayChangeMembers = ownershipIn(plan).data === 'disposable' && plan.nodes >= 3;
+  const mayChangeMembers = plan.ownership.data === 'disposable' && plan.nodes >= 3;
   return (['members', 'compact', 'transfer'] as const)
     .filter((name) => name !== 'members' || mayChangeMembers)
     .filter((name) => system[name] === undefined);

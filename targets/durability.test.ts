@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { messageOf, realClock, within, type Run } from '../src/index.js';
+import { messageOf, realClock, within, type Run } from '../src/internal.js';
 import { checkDurability } from './durability.js';
 
 type Files = Map<string, { readonly text: string; readonly modifiedMs: number }>;

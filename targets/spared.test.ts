@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Node } from '../src/index.js';
+import { OWN_NODES } from '../src/control/ownership.js';
+import type { Node } from '../src/internal.js';
 import { usageError } from '../src/options/option-spec.js';
 import { partsOf, planRun } from '../tests/implied-target.js';
 import { nemeses } from '../runner/registry/built-ins.js';
@@ -32,8 +33,8 @@ it('gives a small disk to a stored plan that did not spare it', () => {
 
 it('mentions the small disk if the setup fails on it', () => {
   const error = usageError('the broker has a disk alarm', 'Free some space.');
-  expect(withSmallDisk(error, { provider: 'compose', supports: () => false })).toBe(error);
-  expect(withSmallDisk(error, { provider: 'compose', supports: () => true })).toMatchObject({
+  expect(withSmallDisk(error, { ownership: OWN_NODES, supports: () => false })).toBe(error);
+  expect(withSmallDisk(error, { ownership: OWN_NODES, supports: () => true })).toMatchObject({
     message: error.message,
     exitCode: error.exitCode,
     hint: expect.stringMatching(/^Free some space\.\n.*tmpfs of at most 1 GiB/) as string,
@@ -43,7 +44,7 @@ it('mentions the small disk if the setup fails on it', () => {
 it('refuses a named fault on files only if every volume is empty', async () => {
   const check = (nemesis: string[], ...files: string[][]) => {
     const nodes = files.map((list, i) => ({ name: `n${i + 1}`, disk: { list: async () => list } }) as unknown as Node);
-    return requireData({ provider: 'compose', nodes }, unsparedFaults(nemesis));
+    return requireData({ ownership: OWN_NODES, nodes }, unsparedFaults(nemesis));
   };
   await expect(check(['disk/full-disk'], [], [])).rejects.toThrow(/unavailable \(disk\/full-disk\).*n1 and n2/);
   await expect(check(['disk/full-disk'], [], ['wal'])).resolves.toBeUndefined();
@@ -77,6 +78,6 @@ it('kills a whole Galera cluster only if --nemesis names that kind', () => {
     const { system } = partsOf(planRun({ cluster: 'compose', nodes: 3, nemesis, deployed }, 1, 0));
     return Object.keys(system.unbearable ?? {}).filter((fault) => fault.startsWith('kill'));
   };
-  expect(sparedKills('kill')).toEqual(['kill all', 'kill majority']);
-  expect(sparedKills('kill/all')).toEqual(['kill majority']);
+  expect(sparedKills('kill')).toEqual(['kill/all', 'kill/majority']);
+  expect(sparedKills('kill/all')).toEqual(['kill/majority']);
 });

@@ -60,7 +60,7 @@ export function withClientFile(system: System, code: UserCode): System {
     ...joinedExclusions(system, file),
     client: file.client,
     workloads: file.workloads,
-    workloadsIfNamed: file.workloadsIfNamed ?? [],
+    workloadsIfNamed: [],
     promise: (options, workload = '', nodes) =>
       file.promise?.(workload) ?? speakerFor(workload).promise?.(options, workload, nodes),
     advice: (options, workload, nodes) => speakerFor(workload).advice?.(options, workload, nodes),

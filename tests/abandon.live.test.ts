@@ -6,8 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { scriptOf } from '../runner/run/record/script.js';
 import type { StoredResults } from '../runner/store/schema.js';
-import { EXIT, type Op } from '../src/index.js';
-import { isAbandoned } from '../src/internal.js';
+import { EXIT, isAbandoned, type Op } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 import { planRun, runInMemory } from './implied-target.js';
 

@@ -27,8 +27,8 @@ import { defineSystem, defineWorkload, gen } from 'faultline';
 const HOST_SERVER = { host: '127.0.0.1', port: ${(hostServer.address() as AddressInfo).port} };
 export const mayReach = process.env.UNLISTED ? [] : ['127.0.0.1:' + HOST_SERVER.port];
 export const queue = defineWorkload({ name: 'queue', description: 'Reads.', operations: { read: 'null', write: 'n' },
-  generator: () => gen.mix([gen.repeat({ f: 'read', key: 'k', value: null }),
-    gen.repeat({ f: 'write', key: 'k', value: 1 })]),
+  generator: () => gen.repeat((context) =>
+    context.draw(0) < 0.5 ? { f: 'read', key: 'k' } : { f: 'write', key: 'k', value: 1 }),
   final: () => gen.eachThread({ f: 'read', key: 'k', value: null }),
   checkers: [{ checker: 'linearizable', options: { model: 'register' } }] });
 const ask = async ({ host, port }, request) => (await fetch('http://' + host + ':' + port, request)).json();

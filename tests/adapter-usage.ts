@@ -94,7 +94,7 @@ export const seats = defineWorkload({
   description: 'Books seats.',
   operations: theatre.operations,
   generator: () => gen.repeat({ f: 'book', value: 'A1' }),
-  final: () => gen.clients(gen.eachThread({ f: 'book', value: 'A2' })),
+  final: () => gen.eachThread({ f: 'book', value: 'A2' }),
   checkers: [{ checker: 'linearizable', options: { model: theatre } }],
 });
 

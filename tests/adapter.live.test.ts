@@ -29,10 +29,8 @@ describe.concurrent("a user's adapter", () => {
     async () => {
       const { exitCode, stderr } = await faultline(
         'test',
-        '--plugin',
-        join(ROOT, 'examples/adapter/python/kv.mjs'),
-        '--system',
-        'kv-python',
+        '--client',
+        join(ROOT, 'examples/adapter/python/client.py'),
         '--nemesis',
         'pause',
         '--time',

@@ -8,7 +8,7 @@ import type { StoredPlan } from '../runner/store/schema.js';
 import { ADMIN_CALL_MS } from '../nemeses/admin/index.js';
 import { adminWords, recordedCalls } from '../src/history/admin.js';
 import { phaseStart } from '../src/history/notes.js';
-import { defineAdmin, faultsOf, History, NS_PER_MS, type AdminCall, type Clock, type Op } from '../src/index.js';
+import { defineAdmin, faultsOf, History, NS_PER_MS, type AdminCall, type Clock, type Op } from '../src/internal.js';
 import { partsOf, planRun } from './implied-target.js';
 
 type Calls = (clock: () => Clock) => Record<string, AdminCall>;

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import type { StoredResults } from '../runner/store/schema.js';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { findBase, SERVERS } from '../clusters/docker/testing/stand-in.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const NEW_KEY = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost -keyout -';

@@ -4,7 +4,7 @@ import { mkdtempSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { run, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();

@@ -19,7 +19,7 @@ import {
   type Operation,
   type Outcome,
   type Run,
-} from '../src/index.js';
+} from '../src/internal.js';
 
 const CLIENTS = 16;
 const SETTLE_MS = 20_000;

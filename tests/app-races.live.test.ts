@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { APPLICATIONS, smallApplication, testApplication, type Application } from '../bench/races.js';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { condaObstacle } from '../clusters/docker/testing/stand-in.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { scratchFolder } from './command.js';
 
 const obstacle = (await composeObstacle()) ?? (await condaObstacle());

@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { unzip } from '../commands/server/testing/unzip.js';
 import type { StoredPlan } from '../runner/store/schema.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, lines, scratchFolder } from './command.js';
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });

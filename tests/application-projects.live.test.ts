@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { findBase, SERVERS } from '../clusters/docker/testing/stand-in.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const obstacle = await composeObstacle();

@@ -180,12 +180,6 @@ describe('a test file', () => {
     expect(verdictsIn(results)).toEqual(['last unit/é-2: valid']);
   });
 
-  it('may export helpers whose names are close to those of newer settings', async () => {
-    const helpers = `export const outcomeOf = () => 1, outcomes = ['a'], status = 1000, started = 1000;`;
-    const { code, text } = await tested(stockWith() + helpers);
-    expect(code, text).toBe(0);
-  });
-
   // In this process, the test runner would compile it.
   it('may be written in TypeScript', async () => {
     const app = file('typed.ts', stockWith('always: (product: { sold: number }): boolean => product.sold <= 1'));

@@ -2,7 +2,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { attachTo, docker, startProject } from '../clusters/docker/testing/running-project.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 
 const obstacle = await composeObstacle();

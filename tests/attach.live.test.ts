@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { attachTo, docker, startProject, type RunningProject } from '../clusters/docker/testing/running-project.js';
-import { realClock, type Node } from '../src/index.js';
+import { realClock, type Node } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 import { longerRuns } from './long-runs.js';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { AnalyzedHistory } from '../runner/analysis/analyzed-history.js';
 import type { RunParts } from '../runner/run/record/provision.js';
 import type { StoredPlan } from '../runner/store/schema.js';
-import { faultsOf, History, NS_PER_MS, type Call, type Op, type Outcome, type Run } from '../src/index.js';
+import { faultsOf, History, NS_PER_MS, type Call, type Op, type Outcome, type Run } from '../src/internal.js';
 import { earlyPlan, earlyRun } from './early-runs.js';
 
 const SCHEDULES = [

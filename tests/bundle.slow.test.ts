@@ -7,7 +7,7 @@ import { tellingLines, windowsOf } from '../commands/bundle/excerpt.js';
 import type { ReportFinding } from '../runner/report/html/finding.js';
 import type { Spans } from '../runner/analysis/spans.js';
 import { unzip } from '../commands/server/testing/unzip.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, faultline, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import type { StoredResults } from '../runner/store/schema.js';
 import { faultline, scratchFolder } from './command.js';
 import { repeatIfUnknown } from './repeat.js';

@@ -1,7 +1,7 @@
 // @module-tag heavy
 import { describe, expect, it } from 'vitest';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { Drill, sumsOf, type Started } from './campaign/drill.js';
 import { Network, type Machine, type NetworkKind } from './campaign/network.js';
 

@@ -3,7 +3,7 @@ import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, it } from 'vitest';
 import { SECRET, serverObstacle } from '../commands/batch/testing/queue-server.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { Drill, sumsOf } from './campaign/drill.js';
 
 const ENTRIES = '\n  - { name: careful, seed: 0, runs: 520 }';

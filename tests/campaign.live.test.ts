@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, describe, it, type ExpectStatic } from 'vitest';
 import { serverObstacle, type ServerKind } from '../commands/batch/testing/queue-server.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { Drill, sumsOf, type Started } from './campaign/drill.js';
 import { longerRuns } from './long-runs.js';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MODELS } from '../checkers/model-table.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { run } from './command.js';
 import { historyOf, SAMPLES, type Done } from './sample-histories.js';
 

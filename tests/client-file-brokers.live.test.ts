@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { startStore } from '../targets/client-file/testing/store.js';
 import { faultline, scratchFolder } from './command.js';
+import { PYTHON_PREAMBLE } from './programs/setting.js';
 
 const { folder, file } = scratchFolder();
 const BROKERS = readFileSync(join(import.meta.dirname, '../targets/client-file/testing/brokers.ts'), 'utf8');
@@ -38,24 +39,32 @@ it.each([
   if (kind !== undefined) expect(results.replace(/\s/g, '')).toContain(`"kind":"${kind}"`);
 });
 
-it('judges a log through a program that lists its operations', async () => {
-  const program = `import { createInterface } from 'node:readline';
-    import { appendFileSync, readFileSync } from 'node:fs';
-    const FIRST = 1152921504606847000n;
-    let position;
-    for await (const line of createInterface(process.stdin)) {
-      const { id, f, key, value } = JSON.parse(line.replace(/\\d{16,}/, '"$&"'));
-      const path = ${JSON.stringify(folder)} + '/' + key;
-      appendFileSync(path, f === 'send' ? value + ' ' : '');
-      if (f === 'assign') position = BigInt(value);
-      const all = f === 'poll' ? readFileSync(path, 'utf8').split(' ').slice(0, -1) : [];
-      const records = all.map((record, n) => [FIRST + BigInt(n), record]).filter(([offset]) => offset >= position);
-      if (records.length > 0) position = records.at(-1)[0] + 1n;
-      const result = f === 'poll' ? ',"value":[' + records.map((record) => '[' + record + ']') + ']' : '';
-      console.log('{"id":' + id + ',"type":"ok"' + result + '}');
-    }`;
-  const command = JSON.stringify([process.execPath, file('program.mjs', program)]);
-  const source = `export const command = ${command}, operations = ['send', 'poll', 'assign'];`;
-  const { exitCode, stdout, stderr } = await judge('program', file('command.mjs', source), 'exactly-once+fifo');
+it('judges a log through a program', async () => {
+  const program = `${PYTHON_PREAMBLE}
+import http.client, pathlib
+# It prints like a double that is another integer.
+FIRST = 1152921504606847000
+def path_of(db, key):
+    # The trial demands that a program reaches its node.
+    server = http.client.HTTPConnection(*db["address"])
+    server.request("GET", "/ping")
+    server.getresponse().read()
+    server.close()
+    path = pathlib.Path(${JSON.stringify(folder)}, key)
+    path.touch()
+    return path
+def send(db, key, value):
+    with path_of(db, key).open("a") as log: log.write(f"{value} ")
+def assign(db, key, offset):
+    db[key] = offset
+def poll(db, key, offset):
+    values = enumerate(path_of(db, key).read_text().split(), FIRST)
+    records = [[at, int(value)] for at, value in values if at >= db[key]]
+    if records: db[key] = records[-1][0] + 1
+    return records
+def connect(node):
+    return {"address": (node.host, node.port)}
+faultline.serve(connect=connect, log={"send": send, "poll": poll, "assign": assign})`;
+  const { exitCode, stdout, stderr } = await judge('program', file('program.py', program), 'exactly-once+fifo');
   expect(exitCode, stdout + stderr).toBe(0);
 });

@@ -5,6 +5,7 @@ import { execa } from 'execa';
 import { expect, it, vi } from 'vitest';
 import { startStore } from '../targets/client-file/testing/store.js';
 import { BIN, faultline, run, scratchFolder } from './command.js';
+import { PYTHON_PREAMBLE } from './programs/setting.js';
 
 const { folder, file } = scratchFolder();
 const FUNCTIONS = `const url = ({ host, port }, key) => 'http://' + host + ':' + port + '/' + key;
@@ -98,24 +99,27 @@ it.each([
   expect(stdout + stderr).toContain('list-append');
 });
 
-it('runs a command next to the file, and removes its keys after Ctrl-C', async () => {
-  file(
-    'program.mjs',
-    `import { createInterface } from 'node:readline';
-    ${FUNCTIONS} let node;
-    for await (const line of createInterface(process.stdin)) {
-      const { id, f, key, value, endpoints } = JSON.parse(line);
-      node ??= endpoints.client;
-      if (f === 'append') await fetch(url(node, key), { method: 'PATCH', body: String(value) });
-      const list = f === 'read' ? (await read(node, key)).split(',').slice(0, -1) : undefined;
-      console.log(JSON.stringify({ id, type: 'ok', value: list }));
-    }`,
+it('removes the keys of a program after Ctrl-C', { timeout: 150_000 }, async () => {
+  const { store, flags } = await target(
+    'lists.py',
+    `${PYTHON_PREAMBLE}
+import urllib.error, urllib.request
+def send(node, method, key, body=None):
+    request = urllib.request.Request(f"http://{node.host}:{node.port}/{key}", body, method=method)
+    return urllib.request.urlopen(request).read()
+def read(node, key):
+    try: return send(node, "GET", key)
+    except urllib.error.HTTPError as error:
+        if error.code != 404: raise
+faultline.serve(
+    read=read,
+    append=lambda node, key, value: send(node, "PATCH", key, str(value).encode()),
+    remove=lambda node, key: send(node, "DELETE", key),
+)`,
   );
-  const source = `${FUNCTIONS} export { remove }; export const command = [process.execPath, 'program.mjs'];`;
-  const { store, flags } = await target('command.mjs', source);
-  const command = faultline('test', ...flags, '--workload', 'append', '--results', join(folder, 'command'));
+  const command = faultline('test', ...flags, '--results', join(folder, 'program'));
   await vi
-    .waitFor(() => expect([...store.data.keys()].join()).toMatch(/-k\d/), 25_000)
+    .waitFor(() => expect([...store.data.keys()].join()).toMatch(/-k\d/), 120_000)
     .finally(() => command.kill('SIGINT'));
   expect((await command).exitCode).toBe(130);
   expect([...store.data.keys()]).toEqual([]);
@@ -126,10 +130,9 @@ it.each([
   ['export const failover = false;', { failover: false }],
   ["export const primary = 'n1';", { failover: false }],
   ["export const primary = 'n1', failover = true;", { failover: true }],
-  ['export function failover() {}', { failover: undefined }],
 ])(
   'takes the timing from %s',
-  async (line, { detectionMs, failover }: { detectionMs?: number; failover?: boolean | undefined }) => {
+  async (line, { detectionMs, failover }: { detectionMs?: number; failover?: boolean }) => {
     const client = file(`timing-${line.replace(/\W/g, '')}.mjs`, `${FUNCTIONS} export { read, write }; ${line}`);
     const { out, err } = await run(['plan', '--system', 'paxos', '--client', client, '--nemesis', 'pause', '--json']);
     const declared = detectionMs === undefined ? { by: 'electionTimeoutMs' } : { by: 'detectionMs', ms: detectionMs };

@@ -87,9 +87,9 @@ describe('a client file that exports start', () => {
     expect(await faultline(`plan --client ${client} --system paxso`, EXIT.usage)).toContain('unknown system');
   });
 
-  it('yields to --at, where start may mean anything', async () => {
+  it('yields to --at, which does not call start', async () => {
     const { host, port } = await startStore(undefined, { onTestFinished });
-    file('helper.mjs', `${OPERATIONS}\nexport const start = () => process.exit(7), links = 5;`);
+    file('helper.mjs', `${OPERATIONS}\nexport const start = () => process.exit(7), links = 'packets';`);
     await faultline(`test --client helper.mjs --at ${host}:${port} --time 1s`);
   });
 

@@ -8,7 +8,7 @@ import { everythingLabelled } from '../clusters/docker/clean.js';
 import { connectEngine } from '../clusters/docker/engine/connect.js';
 import { LABEL } from '../clusters/docker/labels.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const obstacle = await composeObstacle();

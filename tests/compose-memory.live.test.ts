@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { findBase, SERVERS } from '../clusters/docker/testing/stand-in.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 
 const obstacle = await composeObstacle();

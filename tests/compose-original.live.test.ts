@@ -88,16 +88,6 @@ const TURNS_LATE = client('late.mjs', 'text(url, body)', "calls++ < 150 ? host +
 const STAYS = client('stays.mjs', 'text(url, body)', "host + ':' + port");
 const SPAWNS = client('spawns.mjs', "(await promisify(execFile)(process.execPath, ['send.mjs', url, body])).stdout");
 
-file(
-  'program.mjs',
-  `import { createInterface } from 'node:readline';
-for await (const line of createInterface(process.stdin)) {
-  await fetch('http://${PUBLISHED}/key', { method: 'PUT', body: '1' }).catch(() => undefined);
-  console.log(JSON.stringify({ id: JSON.parse(line).id, type: 'ok', value: null }));
-}
-`,
-);
-const PROGRAM = `--client ${file('command.mjs', "export const command = [process.execPath, 'program.mjs'];")}`;
 file('faultline.py', readFileSync(join(import.meta.dirname, '../examples/programs/python/faultline.py'), 'utf8'));
 const SERVES = `--client ${file(
   'serves.py',
@@ -172,8 +162,6 @@ describe.skipIf(obstacle !== undefined)(`a copy beside its running original${ski
   it('stops it under doctor', LONG, () => expectStopped(faultline(`doctor ${FETCHES}`)));
 
   it("stops the code of an application's test", LONG, () => expectStopped(test(APP)));
-
-  it.skipIf(!hasKernelFence)('stops a client in another language', LONG, () => expectStopped(test(PROGRAM)));
 
   it.for(['localhost', '0.0.0.0', '[::ffff:7f00:1]'])('knows this machine as %s', LONG, async (host) => {
     const { output } = await test(FETCHES, `${host}:${PORT}`);

@@ -13,7 +13,7 @@ import { composeImages, composeObstacle } from '../clusters/docker/testing/compo
 import { docker } from '../clusters/docker/testing/running-project.js';
 import { findBase, imageVariables, SERVERS } from '../clusters/docker/testing/stand-in.js';
 import { standIn as python } from '../clusters/docker/testing/stand-ins/python.js';
-import { EXIT, Random, realClock, type Node } from '../src/index.js';
+import { EXIT, Random, realClock, type Node } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 import { ROOT } from './doc-commands.js';
 import { repeatIfUnknown } from './repeat.js';

@@ -10,7 +10,7 @@ import { packPath } from '../clusters/shared/disks/pack-path.js';
 import { pack } from 'tar-stream';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { wallClock } from '../src/index.js';
+import { wallClock } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const obstacle = process.platform === 'linux' ? await engineObstacle() : "the image is made of this machine's Node.js";

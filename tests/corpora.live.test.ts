@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { openHistory } from '../runner/formats/import/open-history.js';
 import { readJepsenEdn, readJepsenLog } from '../runner/formats/import/testing/whole-text.js';
 import { corporaPresent, DATA, manifest, overCorpora, recorded } from '../checkers/testing/corpora.js';
-import type { Op } from '../src/index.js';
+import type { Op } from '../src/internal.js';
 import { run } from './command.js';
 
 const rowsOf = (prefix: string) => manifest(prefix).filter(({ file }) => existsSync(DATA + file));

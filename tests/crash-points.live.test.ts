@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { titled } from '../clusters/shared/links/testing/obstacle.js';
 import { fuseObstacle } from '../clusters/shared/power/testing/mounted.js';
 import type { StoredPlan, StoredResults } from '../runner/store/schema.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 
 const BRITTLE = ['--plugin', join(import.meta.dirname, 'checkpoints/adapter.mjs')];

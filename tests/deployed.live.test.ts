@@ -10,7 +10,7 @@ import { clusters } from '../runner/registry/built-ins.js';
 import { FILES } from '../runner/store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../runner/store/schema.js';
 import { atProvider } from '../clusters/at/index.js';
-import { EXIT, type ClusterProvider, type Node, type Op, type ProgramState } from '../src/index.js';
+import { EXIT, type ClusterProvider, type Node, type Op, type ProgramState } from '../src/internal.js';
 import { TEST_OPTIONS } from '../src/options/test-options.js';
 import { faultline, run, scratchFolder } from './command.js';
 

@@ -4,7 +4,7 @@ import { describe, it, type TestContext } from 'vitest';
 import { namespaces } from '../clusters/local/namespaces/enclosure.js';
 import { powerSupport } from '../clusters/local/namespaces/power-layer.js';
 import { tracerSupport } from '../clusters/shared/disks/tracer.js';
-import { EXIT, type Support } from '../src/index.js';
+import { EXIT, type Support } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 
 const { folder } = scratchFolder();

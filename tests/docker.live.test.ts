@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { execIn } from '../clusters/docker/program/exec.js';
 import { engineObstacle } from '../clusters/docker/testing/engine.js';
 import { volumeImage, type VolumeImage } from '../clusters/docker/testing/volume-image.js';
-import { realClock, waitUntil } from '../src/index.js';
+import { realClock, waitUntil } from '../src/internal.js';
 import { longerRuns } from './long-runs.js';
 
 /** The command as a user runs it, on a real engine; `npm run test:live` builds it first. */

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { StoredResults } from '../runner/store/schema.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();
@@ -25,7 +25,7 @@ const plugin = (name: string, stands: string): string =>
     });
     export default defineWorkload({
       name: 'register', description: 'Writes.', operations: { write: 'a value' }, checkers: [strict],
-      generator: () => gen.limit(300, gen.repeat({ f: 'write', key: 'k', value: 1 })),
+      generator: () => gen.repeat({ f: 'write', key: 'k', value: 1 }, 300),
       final: () => gen.eachThread(gen.untilOk(gen.repeat({ f: 'write', key: 'k', value: 2 }))),
     });`,
   );

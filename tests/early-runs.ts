@@ -6,7 +6,7 @@ import { recordRun } from '../runner/run/record/record.js';
 import type { StoredPlan } from '../runner/store/schema.js';
 import { CALM_MS } from '../runner/store/timing.js';
 import { phaseOf } from '../src/history/notes.js';
-import type { Op } from '../src/index.js';
+import type { Op } from '../src/internal.js';
 import type { TestOptions } from '../src/options/test-options.js';
 import { checkedParts, judgeRun, planRun, targetOf } from './implied-target.js';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { realClock, waitUntil } from '../src/index.js';
+import { realClock, waitUntil } from '../src/internal.js';
 
 /** The command as a user runs it, on real processes; `npm run test:live` builds it first. */
 const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));

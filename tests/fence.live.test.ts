@@ -12,7 +12,7 @@ import { execa } from 'execa';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { freePort } from '../clusters/host/sockets.js';
 import { KernelFence } from '../src/fence/kernel-fence.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const obstacle = KernelFence.obstacle() ?? (spawnSync('cc', ['--version']).status === 0 ? undefined : 'missing: cc');

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { HistoryFormat } from '../runner/formats/formats.js';
 import { openHistory } from '../runner/formats/import/open-history.js';
 import { longRun, registerService, stringService, type Service } from '../checkers/testing/long-run.js';
-import type { Op } from '../src/index.js';
+import type { Op } from '../src/internal.js';
 import { run, scratchFolder } from './command.js';
 
 type Step = readonly [f: string, key: string | number, value: unknown];

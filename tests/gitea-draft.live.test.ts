@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN } from './command.js';
 import { giteaObstacle, installGitea } from './gitea.js';
 import { eventually, newFolder } from './in-use/programs.js';

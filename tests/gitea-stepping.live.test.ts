@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import type { StoredResults } from '../runner/store/schema.js';
 import type { Explained } from '../runner/store/stepping.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN } from './command.js';
 import { giteaObstacle, installGitea } from './gitea.js';
 import { HOST, newFolder } from './in-use/programs.js';

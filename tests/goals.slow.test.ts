@@ -6,7 +6,7 @@ import type { RunParts } from '../runner/run/record/provision.js';
 import { recordRun } from '../runner/run/record/record.js';
 import type { StoredPlan } from '../runner/store/schema.js';
 import { roundEndNote } from '../src/history/notes.js';
-import { History, type Nemesis, type Op, type System } from '../src/index.js';
+import { History, type Nemesis, type Op, type System } from '../src/internal.js';
 import { judgeRun, partsOf, planRun } from './implied-target.js';
 
 /** Plays the probe and one owed round of a sequence. */

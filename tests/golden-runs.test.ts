@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { CLIENT_LINKS } from '../src/control/capability.js';
 import { nemeses, systems } from '../runner/registry/built-ins.js';
 import { courseOf } from '../runner/run/course.js';
 import { ORDERS } from '../clusters/sim/setting.js';
@@ -22,7 +21,7 @@ const GOLDEN: Readonly<Record<number, string>> = {
 
 describe('a seed in virtual time', () => {
   it('is one of a set that covers every feature', () => {
-    const simulated = Object.values(nemeses).filter(({ needs }) => !needs.includes(CLIENT_LINKS));
+    const simulated = Object.values(nemeses).filter(({ needs }) => !needs.includes('client-links'));
     expect(new Set(PLANS.flatMap((plan) => plan.nemeses))).toEqual(new Set(simulated.map(({ name }) => name)));
     expect(new Set(PLANS.map(({ workload }) => workload))).toEqual(new Set(systems['paxos']?.workloads));
     expect(

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { StoredResults } from '../runner/store/schema.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { freePorts } from '../systems/shared/testing/free-ports.js';
 import { faultline, scratchFolder } from './command.js';
 

@@ -9,7 +9,7 @@ import {
   type Op,
   type Run,
   type System,
-} from '../src/index.js';
+} from '../src/internal.js';
 import { recordRun } from '../runner/run/record/record.js';
 import { partsOf, planRun } from './implied-target.js';
 

@@ -25,8 +25,9 @@ const DATA = [
   'src/secrets/',
   'src/time/',
 ];
-/** What built-in plug-ins may use: the public interface, and the tools that the package does not export. */
-export const ENTRIES = ['src/index.ts', 'src/internal.ts'];
+/** What built-in plug-ins may use of `src/`. */
+const TOOLS = 'src/internal.ts';
+export const ENTRIES = ['src/index.ts', TOOLS];
 const PLUGINS = ['clusters/', 'systems/', 'nemeses/', 'workloads/', 'checkers/'];
 
 /** The steps from a compose file to a running copy. None imports from a later one. */
@@ -73,25 +74,25 @@ export const IMPORT_RULES: readonly ImportRule[] = [
 
   { from: 'systems/paxos/core/', to: [], pure: [] },
   { from: 'systems/synod/core/', to: ['systems/paxos/core/'], pure: [] },
-  { from: 'systems/shared/', to: ENTRIES },
-  { from: 'systems/synod/', to: [...ENTRIES, 'systems/shared/', 'systems/paxos/core/'] },
-  { from: 'systems/paxos/explore/', to: ['systems/paxos/core/', ...ENTRIES], pure: [] },
+  { from: 'systems/shared/', to: [TOOLS] },
+  { from: 'systems/synod/', to: [TOOLS, 'systems/shared/', 'systems/paxos/core/'] },
+  { from: 'systems/paxos/explore/', to: ['systems/paxos/core/', TOOLS], pure: [] },
   ...COMPOSE_STEPS.map((from, i) => ({
     from,
-    to: [...ENTRIES, 'clusters/shared/', 'clusters/docker/'],
+    to: [TOOLS, 'clusters/shared/', 'clusters/docker/'],
     except: COMPOSE_STEPS.slice(i + 1),
   })),
   ...['shared', 'local', 'docker', 'kube', 'ssh', 'sim', 'at'].map((name) => ({
     from: `clusters/${name}/`,
-    to: [...ENTRIES, 'clusters/shared/'],
+    to: [TOOLS, 'clusters/shared/'],
   })),
   // An application of --start is a local process, beside an address of --at or a copy of a compose project.
   {
     from: 'clusters/host/',
-    to: [...ENTRIES, ...['shared', 'local', 'docker', 'at'].map((name) => `clusters/${name}/`)],
+    to: [TOOLS, ...['shared', 'local', 'docker', 'at'].map((name) => `clusters/${name}/`)],
   },
-  { from: 'clusters/index.ts', to: [...ENTRIES, 'clusters/'] },
-  ...['systems/', 'nemeses/', 'workloads/', 'checkers/'].map((from) => ({ from, to: ENTRIES })),
+  { from: 'clusters/index.ts', to: [TOOLS, 'clusters/'] },
+  ...['systems/', 'nemeses/', 'workloads/', 'checkers/'].map((from) => ({ from, to: [TOOLS] })),
 
   { from: 'runner/registry/', to: ['src/', 'runner/shared/', ...PLUGINS] },
   // Reports and the results browser read stored runs. They run no checker and know no plug-in.

@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { loadClientFile } from '../targets/client-file/load.js';
 import { fileNode, type FileNode } from '../targets/client-file/nodes.js';
 import { findCompose } from '../clusters/docker/compose/read/resolve.js';
-import type { Node } from '../src/index.js';
+import type { Node } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const TEMPLATES = join(import.meta.dirname, '../examples/clients');

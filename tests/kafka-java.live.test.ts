@@ -7,7 +7,7 @@ import { mavenObstacle } from '../clusters/docker/testing/java.js';
 import { imageVariables } from '../clusters/docker/testing/stand-in.js';
 import { standIn } from '../clusters/docker/testing/stand-ins/kafka.js';
 import { titled } from '../clusters/shared/links/testing/obstacle.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 import { javaClientImage, javaProjectIn } from './kafka/java-client.js';
 import { longerRuns } from './long-runs.js';

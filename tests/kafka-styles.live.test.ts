@@ -9,7 +9,7 @@ import { imageVariables } from '../clusters/docker/testing/stand-in.js';
 import { standIn as kafka } from '../clusters/docker/testing/stand-ins/kafka.js';
 import { standIn as zookeeper } from '../clusters/docker/testing/stand-ins/zookeeper.js';
 import { freePort } from '../clusters/host/sockets.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const obstacle = (await composeObstacle()) ?? (await mavenObstacle());

@@ -7,7 +7,7 @@ import type { ImageFacts, Project } from '../clusters/docker/compose/read/projec
 import { closedPortProblem } from '../clusters/docker/compose/start/problems.js';
 import { hintedLayout, projectOf } from '../clusters/docker/testing/compose-project.js';
 import { databaseHints } from '../runner/registry/built-ins.js';
-import type { Deployment } from '../src/index.js';
+import type { Deployment } from '../src/internal.js';
 
 interface ShortService {
   readonly image: string;

@@ -10,7 +10,7 @@ import { docker, startProject, type RunningProject } from '../clusters/docker/te
 import { imageVariables } from '../clusters/docker/testing/stand-in.js';
 import { standIn as kafka } from '../clusters/docker/testing/stand-ins/kafka.js';
 import { standIn as kafka4 } from '../clusters/docker/testing/stand-ins/kafka4.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 import { ROOT } from './doc-commands.js';
 

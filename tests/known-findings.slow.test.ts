@@ -9,7 +9,7 @@ import { runFindings } from '../runner/store/run-findings.js';
 import { indexRows } from '../runner/store/run-index.js';
 import type { StoredPlan } from '../runner/store/schema.js';
 import { phaseStart } from '../src/history/notes.js';
-import type { Op } from '../src/index.js';
+import type { Op } from '../src/internal.js';
 import { run, scratchFolder } from './command.js';
 import { earlyPlan, earlyRun } from './early-runs.js';
 import { judgeRun } from './implied-target.js';

@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll } from 'vitest';
 import type { List, Pod } from '../clusters/kube/objects.js';
 import { TestCluster } from '../clusters/kube/testing/cluster.js';
-import type { FaultEnd } from '../src/index.js';
+import type { FaultEnd } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 import { ROOT, textOf } from './doc-commands.js';
 

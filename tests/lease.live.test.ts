@@ -8,7 +8,7 @@ import { imageVariables } from '../clusters/docker/testing/stand-in.js';
 import { standIn as node } from '../clusters/docker/testing/stand-ins/node.js';
 import type { StoredResults } from '../runner/store/schema.js';
 import { roundEndNote } from '../src/history/notes.js';
-import type { Op } from '../src/index.js';
+import type { Op } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const obstacle = await composeObstacle();

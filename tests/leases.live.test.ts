@@ -6,7 +6,7 @@ import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { imageVariables } from '../clusters/docker/testing/stand-in.js';
 import { standIn as redis } from '../clusters/docker/testing/stand-ins/redis.js';
 import { standIn as redlock } from '../clusters/docker/testing/stand-ins/redlock.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 import { ROOT, textOf } from './doc-commands.js';
 

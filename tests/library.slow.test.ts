@@ -3,8 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { PROMISES } from '../checkers/consistency/index.js';
 import * as library from '../checkers/library.js';
-import { models } from '../checkers/library.js';
+import { models } from '../checkers/linearizable/models/index.js';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const EXAMPLES = join(ROOT, 'examples/library');
@@ -81,17 +82,15 @@ describe('docs/guide/history-files.md', () => {
     expect(document).toContain(`(../../examples/library/${name})`);
   });
 
-  it('names every export but the tables and the single models, whose names follow one rule', () => {
+  it('names every export but the single models, whose names follow one rule', () => {
     const isBuiltInModel = (name: string): boolean => name.endsWith('Model') && name !== 'defineModel';
-    const names = Object.keys(library).filter(
-      (name) => !['models', 'PROMISES'].includes(name) && !isBuiltInModel(name),
-    );
+    const names = Object.keys(library).filter((name) => !isBuiltInModel(name));
     expect(names.filter((name) => !document.includes(name))).toEqual([]);
   });
 
   it('links to a page with every promise of checkPromise', () => {
     const guarantees = readFileSync(join(ROOT, 'docs/guide/guarantees.md'), 'utf8');
     expect(document).toContain('(guarantees.md)');
-    for (const level of Object.keys(library.PROMISES)) expect(guarantees).toContain(`\`${level}\``);
+    for (const level of Object.keys(PROMISES)) expect(guarantees).toContain(`\`${level}\``);
   });
 });

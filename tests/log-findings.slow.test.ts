@@ -7,7 +7,7 @@ import { warningsAbout } from '../targets/warnings.js';
 import { usePlugins } from '../runner/registry/registered.js';
 import type { StoredDeployed } from '../runner/store/deployed.js';
 import { RunFolder } from '../runner/store/run-folder.js';
-import { defineSystem, EXIT } from '../src/index.js';
+import { defineSystem, EXIT } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 import { planRun, runInMemory, useCode } from './implied-target.js';
 

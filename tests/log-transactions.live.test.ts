@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { startStore } from '../targets/client-file/testing/store.js';
 import { faultline, scratchFolder } from './command.js';
 

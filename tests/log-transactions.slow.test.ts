@@ -5,7 +5,7 @@ import { promisesOf } from '../checkers/model-table.js';
 import { checkerOf } from '../runner/registry/built-ins.js';
 import { standing } from '../runner/run/judge/interim.js';
 import { JOIN, type Membership } from '../src/history/log/transactions.js';
-import { gen, History, type CheckContext, type Op, type Outcome, type Run } from '../src/index.js';
+import { gen, History, type CheckContext, type Op, type Outcome, type Run } from '../src/internal.js';
 import { partialIn, transactionOutcome, withPartialResults } from '../src/plugin/log-transactions.js';
 import { transactionalLog, type Bug, type Db } from '../targets/client-file/testing/transactional-log.js';
 import { logWorkload } from '../workloads/log/index.js';

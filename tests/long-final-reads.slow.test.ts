@@ -1,7 +1,7 @@
 /** The limits are scaled down: ten times the liveness bound and the call timeout make 4 s, and the load takes 10 s. */
 import { expect, it } from 'vitest';
 import type { RunParts } from '../runner/run/record/provision.js';
-import { gen, type Client, type System } from '../src/index.js';
+import { gen, type Client, type System } from '../src/internal.js';
 import { earlyRun } from './early-runs.js';
 import { planRun } from './implied-target.js';
 

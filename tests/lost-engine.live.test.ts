@@ -7,7 +7,7 @@ import { sweepRun } from '../clusters/docker/clean.js';
 import { connectEngine } from '../clusters/docker/engine/connect.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { engineProxy, type EngineProxy } from '../clusters/docker/testing/engine-proxy.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const obstacle = await composeObstacle();

@@ -1,7 +1,8 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, globSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { OTHER_KINDS } from '../commands/cli/reference/other-kinds.js';
+import * as api from '../src/index.js';
 import { faultline } from './command.js';
 import { CASE_PAGES, PAGES, readPage, ROOT, strayCommands, textOf } from './doc-commands.js';
 import { PRODUCT_FOLDERS, sourceFiles } from './source-files.js';
@@ -63,6 +64,13 @@ describe('the manual', () => {
 
   it.each(REFERENCE_PAGES)('has a current %s page (npm run docs)', async (page) => {
     expect(textOf(`docs/reference/${page}.md`)).toBe(`${(await faultline('reference', page)).stdout}\n`);
+  });
+
+  it('or an example shows everything that the package exports', () => {
+    const examples = globSync('examples/**/*.mjs', { cwd: ROOT, exclude: ['**/node_modules'] });
+    const text = [...PAGES, ...examples].map(textOf).join('\n');
+    const names = [...Object.keys(api), ...Object.keys(api.gen).map((name) => `gen.${name}`)];
+    expect(names.filter((name) => !new RegExp(`\\b${name}\\b`).test(text))).toEqual([]);
   });
 
   it('describes every note of the monitor', () => {

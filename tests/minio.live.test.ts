@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { condaObstacle } from '../clusters/docker/testing/stand-in.js';
 import { standIn } from '../clusters/docker/testing/stand-ins/minio.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { Bucket, type Upload } from '../systems/s3/bucket.js';
 import { S3Connection } from '../systems/s3/connection.js';
 import { buildXml } from '../systems/s3/xml.js';

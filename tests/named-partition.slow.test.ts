@@ -3,7 +3,7 @@ import { clusters } from '../runner/registry/built-ins.js';
 import { faultPhrase } from '../runner/run/judge/fault-phrase.js';
 import { onFewerNodes } from '../commands/search/shrink/script-edit.js';
 import { faultNames } from '../runner/store/fault-names.js';
-import { faultsOf, History } from '../src/index.js';
+import { faultsOf, History } from '../src/internal.js';
 import { planRun, runInMemory } from './implied-target.js';
 
 const { signal } = new AbortController();

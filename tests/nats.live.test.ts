@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { faultline } from './command.js';
 import { repeatIfUnknown } from './repeat.js';
 

@@ -14,7 +14,7 @@ import { describeAddress, engineAddress } from '../clusters/docker/engine/addres
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { freePort } from '../clusters/host/sockets.js';
 import { KernelFence } from '../src/fence/kernel-fence.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const missing = ['docker', 'psql', 'redis-server'].find((name) => spawnSync(name, ['--version']).status !== 0);

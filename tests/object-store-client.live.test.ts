@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { run as interpreted } from '../runner/run/record/testing/interpreted.js';
 import { checkerOf } from '../checkers/index.js';
 import { CONTEXT } from '../checkers/testing/script.js';
-import { gen, History, type Node, type Run, type Workload } from '../src/index.js';
+import { gen, History, type Node, type Run, type Workload } from '../src/internal.js';
 import { meterFor } from '../systems/s3/budget.js';
 import { S3Client } from '../systems/s3/client.js';
 import { knownS3 } from '../systems/s3/known.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import type { StoredResults } from '../runner/store/schema.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 import { repeatIfUnknown } from './repeat.js';
 import { KEY, S3Server, type Asked, type ServerSettings } from './s3/server.js';

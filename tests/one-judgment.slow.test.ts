@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { checkIsolation, checkLinearizable, checkPromise, models, type HistoryEvent } from '../checkers/library.js';
-import { EXIT, Random, type Verdict } from '../src/index.js';
+import { checkIsolation, checkLinearizable, checkPromise, type HistoryEvent } from '../checkers/library.js';
+import { models } from '../checkers/linearizable/models/index.js';
+import { EXIT, Random, type Verdict } from '../src/internal.js';
 import { run } from './command.js';
 import { historyOf, SAMPLES } from './sample-histories.js';
 

@@ -11,7 +11,7 @@ import {
   type ClusterDraft,
   type ClusterParts,
   type ProvisionRequest,
-} from '../src/index.js';
+} from '../src/internal.js';
 
 const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'faultline-cluster-'));

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { startStore } from '../targets/client-file/testing/store.js';
-import { changesData, EXIT, isClientOp, type Op } from '../src/index.js';
+import { changesData, EXIT, isClientOp, type Op } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();
@@ -30,7 +30,7 @@ const pluginWith = (description: string): string => `
     name: 'bank',
     description: 'Transfers money.',
     operations: account.operations,
-    generator: () => gen.mix([gen.repeat(balance), gen.repeat({ f: 'transfer', key: 'a', value: 1 })]),
+    generator: () => gen.repeat((context) => (context.draw(0) < 0.5 ? balance : { f: 'transfer', key: 'a', value: 1 })),
     final: () => gen.eachThread(gen.untilOk(gen.repeat(balance))),
     checkers: [{ checker: 'linearizable', options: { model: account } }],
     ${description}

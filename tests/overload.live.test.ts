@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { freePort } from '../clusters/host/sockets.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const TIMEOUT_MS = 180_000;

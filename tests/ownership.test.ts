@@ -9,7 +9,8 @@ import { clusters } from '../runner/registry/built-ins.js';
 import { ownershipOn } from '../runner/registry/cluster-facts.js';
 import { shellAdvice } from '../runner/run/keep-running.js';
 import { provision, tearDown } from '../runner/run/record/provision.js';
-import { ownershipIn, type StoredPlan } from '../runner/store/schema.js';
+import { currentPlan } from '../runner/store/migrate.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import {
   CAPABILITIES,
   type Cluster,
@@ -17,7 +18,7 @@ import {
   type HostReport,
   type Node,
   type Run,
-} from '../src/index.js';
+} from '../src/internal.js';
 import { heedingQuota } from '../systems/shared/quota.js';
 import { partsOf, planRun, useCode } from './implied-target.js';
 
@@ -137,7 +138,7 @@ describe.each(NAMES)('the provider %s', (name) => {
 
   it('has the same facts in a plan that does not store them', async () => {
     const { ownership, ...older } = await planOn(name, name);
-    expect(ownershipIn(older)).toEqual(ownership);
+    expect(currentPlan(older).ownership).toEqual(ownership);
   });
 
   it('gets the same plan, guards and cleanup under another name', async () => {

@@ -9,7 +9,7 @@ import { condaObstacle, imageVariables } from '../clusters/docker/testing/stand-
 import { standIn as mariadb } from '../clusters/docker/testing/stand-ins/mariadb.js';
 import { standIn as mysql } from '../clusters/docker/testing/stand-ins/mysql.js';
 import { standIn as postgres } from '../clusters/docker/testing/stand-ins/postgres.js';
-import type { AnomalyTurn } from '../src/index.js';
+import type { AnomalyTurn } from '../src/internal.js';
 import type { StoredResults } from '../runner/store/schema.js';
 import { BIN, scratchFolder } from './command.js';
 import { ROOT } from './doc-commands.js';

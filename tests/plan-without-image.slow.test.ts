@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest';
 import { clusters } from '../runner/registry/built-ins.js';
 import { factsOf, type Engine } from '../clusters/docker/engine/connect.js';
 import { withoutImage } from '../clusters/docker/examine.js';
-import type { ClusterProvider } from '../src/index.js';
+import type { ClusterProvider } from '../src/internal.js';
 import { run, scratchFolder } from './command.js';
 import { useStandIns } from './recorded/stand-ins.js';
 

@@ -10,7 +10,7 @@ import { postgresSystem } from '../systems/postgres/index.js';
 import { freePorts } from '../systems/shared/testing/free-ports.js';
 import { sqlClients } from '../systems/sql/client.js';
 import { SqlSession, type Driver } from '../systems/sql/session.js';
-import { realClock, within, type Node, type Run } from '../src/index.js';
+import { realClock, within, type Node, type Run } from '../src/internal.js';
 import { repeatIfUnknown } from './repeat.js';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));

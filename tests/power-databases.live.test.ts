@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { namespaces } from '../clusters/local/namespaces/enclosure.js';
 import { powerSupport } from '../clusters/local/namespaces/power-layer.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 import { longerRuns } from './long-runs.js';
 import { repeatIfUnknown } from './repeat.js';

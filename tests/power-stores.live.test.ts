@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'vitest';
 import { namespaces } from '../clusters/local/namespaces/enclosure.js';
 import { powerSupport } from '../clusters/local/namespaces/power-layer.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { canSyncAlways } from '../systems/nats/power.js';
 import { faultline, scratchFolder } from './command.js';
 import { repeatIfUnknown } from './repeat.js';

@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { StoredResults } from '../runner/store/schema.js';
 import { namespaceObstacle, titled } from '../clusters/shared/links/testing/obstacle.js';
 import { fuseObstacle } from '../clusters/shared/power/testing/mounted.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 import { longerRuns } from './long-runs.js';
 import { repeatIfUnknown } from './repeat.js';

@@ -8,7 +8,7 @@ import { connectEngine } from '../clusters/docker/engine/connect.js';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { findBase, makeImage, SERVERS } from '../clusters/docker/testing/stand-in.js';
 import { titled } from '../clusters/shared/links/testing/obstacle.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 import { startStore, STORE } from './programs/setting.js';
 

@@ -5,7 +5,7 @@ import { extname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { titled } from '../clusters/shared/links/testing/obstacle.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { Failed } from '../src/plugin/client-errors.js';
 import type { Exports } from '../targets/client-file/members.js';
 import { LANGUAGES } from '../targets/client-file/program/languages.js';

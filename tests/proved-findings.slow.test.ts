@@ -10,7 +10,7 @@ import { preferFaultFree } from '../runner/run/judge/fault-free.js';
 import { simplestFirst } from '../runner/shared/findings.js';
 import { linearizable } from '../checkers/linearizable/index.js';
 import { PROVED } from '../src/history/notes.js';
-import { defineModel, History, NS_PER_MS, type Client, type Op, type System } from '../src/index.js';
+import { defineModel, History, NS_PER_MS, type Client, type Op, type System } from '../src/internal.js';
 import { deadlineIn } from '../src/time/deadline.js';
 import { earlyPlan, earlyRun } from './early-runs.js';
 import { judgeRun } from './implied-target.js';

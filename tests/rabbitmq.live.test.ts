@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { namespaces } from '../clusters/local/namespaces/enclosure.js';
-import type { Op } from '../src/index.js';
+import type { Op } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 
 const { folder } = scratchFolder();

@@ -16,7 +16,7 @@ import { lossesOf } from '../checkers/lost/losses.js';
 import type { HostReport, Support } from '../src/control/host-report.js';
 import { isRecord } from '../src/history/is-record.js';
 import { raceIn, type RaceRecord, type RaceScene } from '../src/history/race.js';
-import { faultsOf, History, type Op, type Operation } from '../src/index.js';
+import { faultsOf, History, type Op, type Operation } from '../src/internal.js';
 import { judgeRun, planRun, runInMemory, subjectOf } from './implied-target.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];

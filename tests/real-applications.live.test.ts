@@ -7,7 +7,7 @@ import { imageVariables, type StandIn } from '../clusters/docker/testing/stand-i
 import { standIn as postgres } from '../clusters/docker/testing/stand-ins/postgres.js';
 import { standIn as redmine } from '../clusters/docker/testing/stand-ins/redmine.js';
 import { standIn as vendure } from '../clusters/docker/testing/stand-ins/vendure.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 import { ROOT } from './doc-commands.js';
 

@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { RunFolder } from '../runner/store/run-folder.js';
 import { runFolders } from '../runner/store/run-index.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, faultline, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { StoredResults } from '../runner/store/schema.js';
-import { waitUntil, realClock } from '../src/index.js';
+import { realClock, waitUntil } from '../src/internal.js';
 import { askOnce } from '../systems/redis/connection.js';
 import { freePorts } from '../systems/shared/testing/free-ports.js';
 import { faultline, scratchFolder } from './command.js';

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { repeatIfUnknown } from './repeat.js';
 
 /** Plays runs that end with these exit codes, and returns what was started and reported. */

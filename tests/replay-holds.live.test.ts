@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import type { StoredResults } from '../runner/store/schema.js';
 import { freePort } from '../clusters/host/sockets.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 import { postgres, POSTGRES_BIN } from './in-use/servers.js';
 

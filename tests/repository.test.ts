@@ -35,8 +35,8 @@ const ASKS_FOR_CLUSTER = new RegExp(
 
 /** The only files outside `clusters/` that may ask. All others ask the provider, mostly for its `ownership`. */
 const MAY_NAME_CLUSTERS = [
-  // This derives the facts for older plans and for plug-ins.
-  'src/control/ownership.ts',
+  // This derives the facts for plans that do not store them.
+  'runner/store/migrate.ts',
   // These read or write the options that choose a cluster.
   'targets/deployment-key.ts',
   'commands/cli/mutants.ts',
@@ -103,7 +103,7 @@ describe('the repository', () => {
     const product = /^(src|commands|applications|targets|runner|systems|nemeses|workloads|checkers)\/.*\.ts$/;
     const sources = FILES.filter((name) => product.test(name) && !/\.test\.ts$|\/testing\//.test(name));
     const asking = sources.filter((name) => linesOf(name).some((line) => ASKS_FOR_CLUSTER.test(line)));
-    expect(asking).toContain('src/control/ownership.ts');
+    expect(asking).toContain('runner/store/migrate.ts');
     expect(asking.filter((name) => !MAY_NAME_CLUSTERS.includes(name))).toEqual([]);
   });
 

@@ -6,7 +6,7 @@ import { generate } from '../bench/histories.js';
 import { storeEvents } from '../checkers/isolation/testing/store.js';
 import { STORE } from '../bench/transactions.js';
 import { ednOf } from '../runner/formats/write-edn.js';
-import { Random, type Op } from '../src/index.js';
+import { Random, type Op } from '../src/internal.js';
 import { run, scratchFolder } from './command.js';
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -13,7 +13,7 @@ import { fewerRounds } from '../commands/search/shrink/rounds.js';
 import type { PlayedRounds, Round } from '../runner/store/rounds.js';
 import type { StoredPlan } from '../runner/store/schema.js';
 import { harmByName } from '../src/history/harm.js';
-import { isClientOp, type Op, type RecordedFault } from '../src/index.js';
+import { isClientOp, type Op, type RecordedFault } from '../src/internal.js';
 import { judgeRun, planRun, runInMemory, targetOf } from './implied-target.js';
 
 const CUT = { fault: 'partition/one-node', at: 'leader', to: { after: 'replaced', plus: 1 } } as const;

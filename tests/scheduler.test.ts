@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { currentPlan } from '../runner/store/migrate.js';
 import { adapter, OBJECT_STORE, tieredAdapter } from '../runner/run/plan/testing/adapter.js';
 import { roundMs } from '../runner/store/round-length.js';
 import { nemesesIn, REQUEST_SEQUENCES, type Round } from '../runner/store/rounds.js';
@@ -226,7 +227,7 @@ describe('a plan with a plain list of rounds', () => {
       rounds: ['probe', 'freeze', 'depose'].map((name) => round(name)),
       shardRounds: [round('shards')],
     };
-    const { sequences } = await dryRun(old, { groups: GROUPS });
+    const { sequences } = await dryRun(currentPlan(old), { groups: GROUPS });
     expect(sequences.slice(0, 4)).toEqual(['shards', 'shards', 'freeze', 'depose']);
   });
 

@@ -7,7 +7,7 @@ import { FAULT_SEQUENCES } from '../runner/run/plan/sequences.js';
 import type { RunParts } from '../runner/run/record/provision.js';
 import { recordRun } from '../runner/run/record/record.js';
 import { RunFolder } from '../runner/store/run-folder.js';
-import type { Machine, Op, System } from '../src/index.js';
+import type { Machine, Op, System } from '../src/internal.js';
 import type { TestOptions } from '../src/options/test-options.js';
 import { faultline, run, scratchFolder } from './command.js';
 import { judgeRun, partsOf, planRun } from './implied-target.js';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { clusters } from '../runner/registry/built-ins.js';
 import { faultsOf as scriptedFaults } from '../runner/run/record/script.js';
 import { onFewerNodes } from '../commands/search/shrink/script-edit.js';
-import { faultsOf, History } from '../src/index.js';
+import { faultsOf, History } from '../src/internal.js';
 import { planRun, runInMemory } from './implied-target.js';
 
 const { signal } = new AbortController();

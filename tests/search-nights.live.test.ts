@@ -10,7 +10,7 @@ import { readRecord, recordFiles, writeRecord, type BatchRecord } from '../runne
 import { keptFailures } from '../runner/store/kept-failures.js';
 import { indexRows, runFolders } from '../runner/store/run-index.js';
 import type { FailureGroup } from '../runner/store/searches.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { TEST_OPTIONS } from '../src/options/test-options.js';
 import { faultline, run, scratchFolder } from './command.js';
 

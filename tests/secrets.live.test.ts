@@ -9,7 +9,7 @@ import { unzip } from '../commands/server/testing/unzip.js';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { imageVariables } from '../clusters/docker/testing/stand-in.js';
 import { standIn as nodeImage } from '../clusters/docker/testing/stand-ins/node.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const { folder } = scratchFolder();
@@ -301,7 +301,8 @@ describe('no output has a secret', () => {
     );
     cpSync(join(import.meta.dirname, 'brittle'), cwd, { recursive: true });
     const schema = `z.object({ brittle: z.boolean().default(true), password: z.string().endsWith('3a9') })`;
-    const adapter = read('adapter.mjs').replace('{ brittle: true }', schema);
+    const root = new URL('..', import.meta.url).href;
+    const adapter = read('adapter.mjs').replace('{ brittle: true }', schema).replace('../../', root);
     writeFileSync(join(cwd, 'adapter.mjs'), `import { z } from 'zod';\n${adapter}`);
     const test = `test --plugin adapter.mjs --system brittle --cluster sim --nodes 1 --nemesis kill ${STORE}`;
     await expectExit(EXIT.invalid, test);

@@ -3,7 +3,7 @@
  * with faultline, so it shows whether the store or faultline is at fault, and that every bug can be reached.
  */
 import { SimClock } from '../clusters/sim/clock.js';
-import { Random, type SimulatedAnswer, type SimulatedRequest } from '../src/index.js';
+import { Random, type SimulatedAnswer, type SimulatedRequest } from '../src/internal.js';
 
 export type Step = readonly [f: string, key: string, value: unknown];
 

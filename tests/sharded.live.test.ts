@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { StoredResults } from '../runner/store/schema.js';
 import { checkIsolation } from '../checkers/library.js';
-import { EXIT, type BugInfo } from '../src/index.js';
+import { EXIT, type BugInfo } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 import { countFinds, firstSeeds } from './finds.js';
 import { repeatIfUnknown } from './repeat.js';

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import type { StoredResults } from '../runner/store/schema.js';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 import { PYTHON_SHOP_COMPOSE, pythonShopImages, SHOP_COMPOSE, SHOP_TESTS, shopImages } from './shop.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { lagCheckers } from '../runner/run/judge/lag-advice.js';
 import { CALM_MS } from '../runner/store/timing.js';
-import { NS_PER_MS, type Client, type Op, type Run, type System } from '../src/index.js';
+import { NS_PER_MS, type Client, type Op, type Run, type System } from '../src/internal.js';
 import { earlyPlan, earlyRun } from './early-runs.js';
 import { OWN_TRAITS, planRun } from './implied-target.js';
 

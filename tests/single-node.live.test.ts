@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { describe, it } from 'vitest';
 import { namespaces } from '../clusters/local/namespaces/enclosure.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { SYSTEMS } from '../systems/index.js';
 import { faultline, scratchFolder } from './command.js';
 import { repeatIfUnknown } from './repeat.js';

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { hostsObstacle, TestHosts } from '../clusters/ssh/testing/hosts.js';
 import { RunFolder } from '../runner/store/run-folder.js';
-import { realClock, waitUntil } from '../src/index.js';
+import { realClock, waitUntil } from '../src/internal.js';
 
 /**
  * Runs the command against hosts that each have an sshd. Every test has its own hosts, so the tests can run

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { describe, it, type TestContext } from 'vitest';
 import type { RunRow } from '../runner/store/run-row.js';
 import type { StoredRun } from '../runner/store/schema.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();

@@ -8,7 +8,7 @@ import { composeProvider } from '../clusters/docker/compose/index.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { withStart } from '../clusters/host/index.js';
 import { freePort } from '../clusters/host/sockets.js';
-import { Random, realClock, within, type Cluster, type Deployment, type Statement } from '../src/index.js';
+import { Random, realClock, within, type Cluster, type Deployment, type Statement } from '../src/internal.js';
 import { newFolder } from './in-use/programs.js';
 import { postgres, POSTGRES_BIN } from './in-use/servers.js';
 

@@ -8,7 +8,7 @@ import type { StoredResults } from '../runner/store/schema.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { freePort } from '../clusters/host/sockets.js';
 import { findProcess } from '../clusters/shared/programs/process-table.js';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { BIN, scratchFolder } from './command.js';
 
 const obstacle = await composeObstacle();

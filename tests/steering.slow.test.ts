@@ -7,7 +7,7 @@ import { fewerRounds } from '../commands/search/shrink/rounds.js';
 import { isRace } from '../runner/store/rounds.js';
 import type { StoredPlan } from '../runner/store/schema.js';
 import { claimNote, leaderNote } from '../src/history/notes.js';
-import { faultsOf, History, type Op, type Run, type System } from '../src/index.js';
+import { faultsOf, History, type Op, type Run, type System } from '../src/internal.js';
 import type { TestOptions } from '../src/options/test-options.js';
 import { countFinds, firstSeeds } from './finds.js';
 import { judgeRun, partsOf, planRun, planText, runInMemory } from './implied-target.js';

@@ -1,7 +1,7 @@
 // @module-tag waiting
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { EXIT } from '../src/index.js';
+import { EXIT } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
 
 const { folder } = scratchFolder();

@@ -5,7 +5,7 @@ import { systems } from '../runner/registry/built-ins.js';
 import { courseOf } from '../runner/run/course.js';
 import { summarize } from '../commands/search/summary.js';
 import { RunFolder } from '../runner/store/run-folder.js';
-import { defineSystem, EXIT, type NodeStatus, type System } from '../src/index.js';
+import { defineSystem, EXIT, type NodeStatus, type System } from '../src/internal.js';
 import { run, scratchFolder } from './command.js';
 import { planRun, runInMemory } from './implied-target.js';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SimClock } from '../clusters/sim/clock.js';
-import { gen, type Op, type Run, type Workload } from '../src/index.js';
+import { gen, type Op, type Run, type Workload } from '../src/internal.js';
 import { interpret } from '../runner/run/record/interpreter.js';
 import { Recorder } from '../runner/run/record/recorder.js';
 import { appendWorkload } from '../workloads/append/index.js';

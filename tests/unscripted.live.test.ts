@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, it } from 'vitest';
 import { EXIT } from '../src/errors.js';
 import { faultline, scratchFolder } from './command.js';
+import { PYTHON_PREAMBLE } from './programs/setting.js';
 
 interface Client {
   readonly workload: 'queue' | 'list-append' | 'lock' | 'seats';
@@ -54,6 +55,19 @@ async function test(client: Client) {
     ...(client.nemesis === undefined ? ['--time', '1s'] : ['--time', '4s', '--fault-length', '300ms']),
   );
   return { exitCode, output: stderr.replaceAll(/\s+/g, ' '), stored: join(folder, name, 'latest') };
+}
+
+/** Runs the workload `seats` with a program. `settings` are the arguments of `serve` in program.py. */
+function testProgram(settings: string, options: string) {
+  const name = `program${count++}`;
+  const source = `${PYTHON_PREAMBLE}
+sys.path.insert(0, ${helper('.')})
+from program import advertised, given, learned, serve
+serve(${JSON.stringify(process.execPath)}, ${settings})`;
+  return faultline(
+    ...['test', '--client', file(`${name}.py`, source), '--plugin', SEATS, '--concurrency', '2'],
+    ...['--results', join(folder, name), ...options.split(' ')],
+  );
 }
 
 const HIDES = { dequeue: 'return ask().catch(() => null);' };
@@ -160,60 +174,26 @@ describe.concurrent('a client', { timeout: 120_000 }, () => {
   });
 
   it.for([
-    ['is refused if its program hides errors', 'hides', EXIT.usage],
-    ['passes if its program reports errors', 'reports', EXIT.valid],
-  ] as const)('%s', async ([, manner, verdict], { expect }) => {
-    const source = `import { defineCommandClient, defineSystem } from 'faultline';
-      export default defineSystem({ name: 'mine', workloads: ['seats'], nodes: 1,
-        start(node) {
-          const { host, port } = node.listen('client');
-          return [process.execPath, ${helper('server.mjs')}, host, String(port)];
-        },
-        client: defineCommandClient({ command: [process.execPath, ${helper('program.mjs')}, '${manner}'] }) });`;
-    const { exitCode, stderr } = await faultline(
-      ...['test', '--plugin', file(`${manner}.mjs`, source), '--plugin', SEATS, '--concurrency', '2'],
-      ...['--nemesis', 'none', '--time', '1s', '--results', join(folder, manner)],
-    );
-    expect([exitCode, stderr.includes('book hides errors')], stderr).toEqual([verdict, manner === 'hides']);
-  });
-
-  it.for([
-    ['is refused if its program finds the node by itself and hides errors', 'hides', EXIT.usage],
-    ['passes if such a program reports errors', 'reports', EXIT.valid],
-  ] as const)('%s', async ([, manner, verdict], { expect }) => {
-    const source = `import { defineCommandClient, defineSystem } from 'faultline';
-      export default defineSystem({ name: 'mine', workloads: ['seats'], nodes: 2, needs: ['addresses'],
-        start(node) {
-          const { host, port } = node.listen('client');
-          return [process.execPath, ${helper('server.mjs')}, host, String(port)];
-        },
-        client: defineCommandClient({
-          command: [process.execPath, ${helper('program.mjs')}, '${manner}', '10.77.1.1'],
-        }) });`;
-    const { exitCode, stderr } = await faultline(
-      ...['test', '--plugin', file(`finds-${manner}.mjs`, source), '--plugin', SEATS, '--concurrency', '2'],
-      ...['--nemesis', 'none', '--time', '1s', '--results', join(folder, `finds-${manner}`)],
-    );
-    expect([exitCode, stderr.includes('book hides errors')], stderr).toEqual([verdict, manner === 'hides']);
+    ['is refused if its program hides errors', 'given, hides_errors=True', EXIT.usage],
+    ['passes if its program reports errors', 'given', EXIT.valid],
+    [
+      'is refused if its program finds the node by itself and hides errors',
+      "learned, hides_errors=True, nodes=2, needs=['addresses']",
+      EXIT.usage,
+    ],
+    ['passes if such a program reports errors', "learned, nodes=2, needs=['addresses']", EXIT.valid],
+  ] as const)('%s', async ([, settings, verdict], { expect }) => {
+    const { exitCode, stderr } = await testProgram(settings, '--nemesis none --time 1s');
+    expect([exitCode, stderr.includes('book hides errors')], stderr).toEqual([verdict, verdict === EXIT.usage]);
   });
 
   it.for([
     ['leaves a violation after a fault open if its program gets around every outage', false, EXIT.unknown],
     ['gets a verdict on the server if such a program is trusted', true, EXIT.invalid],
   ] as const)('%s', async ([, isTrusted, verdict], { expect }) => {
-    const source = `import { defineCommandClient, defineSystem } from 'faultline';
-      export default defineSystem({ name: 'mine', workloads: ['seats'], durable: true, trustClient: ${isTrusted},
-        start(node) {
-          const { host, port } = node.listen('client');
-          return [process.execPath, ${helper('server.mjs')}, host, String(port)];
-        },
-        client: defineCommandClient({
-          command: [process.execPath, ${helper('program.mjs')}, 'reports', 'advertised'],
-        }) });`;
-    const { exitCode, stdout, stderr } = await faultline(
-      ...['test', '--plugin', file(`around-${isTrusted}.mjs`, source), '--plugin', SEATS, '--concurrency', '2'],
-      ...['--nodes', '1', '--links', 'relays', '--seed', '1', '--nemesis', 'kill', '--fault-length', '300ms'],
-      ...['--time', '4s', '--results', join(folder, `around-${isTrusted}`)],
+    const { exitCode, stdout, stderr } = await testProgram(
+      `advertised, in_memory=True, durable=True, trust_client=${isTrusted ? 'True' : 'False'}`,
+      '--links relays --seed 1 --nemesis kill --fault-length 300ms --time 4s',
     );
     const output = stdout + stderr;
     expect([exitCode, output.includes('trustClient')], output).toEqual([verdict, !isTrusted]);

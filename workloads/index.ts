@@ -1,5 +1,5 @@
 /** The built-in workloads. */
-import type { OperationForm, Workload } from '../src/index.js';
+import type { OperationForm, Workload } from '../src/internal.js';
 import { appendWorkload } from './append/index.js';
 import { bankWorkload } from './bank/index.js';
 import { consensusWorkload } from './consensus/index.js';

@@ -8,7 +8,7 @@ import {
   type Run,
   type Verdict,
   type Workload,
-} from '../src/index.js';
+} from '../src/internal.js';
 import { checkerOf } from '../runner/registry/built-ins.js';
 import { withDefaults, WORKLOADS } from './index.js';
 import { lockWorkload } from './lock/index.js';

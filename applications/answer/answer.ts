@@ -14,7 +14,6 @@ import {
   messageWords,
   NodeNames,
   operationCount,
-  ownershipIn,
   plural,
   shellWord,
   showCount,
@@ -80,7 +79,7 @@ export function applicationAnswer(
   const under = counted === 0 ? 'without faults' : `under ${plural(counted, 'fault')}`;
   const headline = `${plural(tests.length, 'test')} passed, in ${plural(operationCount(results), 'call')} ${under}.`;
   const ofScenarios = scenarioAdvice(tests);
-  const isOutOfReach = ownershipIn(plan).processes === 'out-of-reach';
+  const isOutOfReach = plan.ownership.processes === 'out-of-reach';
   const sentences = isOutOfReach
     ? [ofScenarios ?? AFTER_PASS_AT, ofStepping, FOR_FAULTS]
     : [ofScenarios, ofStepping, AFTER_PASS];

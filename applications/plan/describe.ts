@@ -5,7 +5,6 @@ import {
   faultNames,
   formatDuration,
   holdsText,
-  ownershipIn,
   plural,
   printable,
   type Plan,
@@ -28,7 +27,7 @@ export function introduction(file: AppFile, target: Target, plan: Plan): readonl
 }
 
 function dataLine({ deployment, instances = [] }: Target, plan: Plan, hasLoad: boolean): string {
-  if (ownershipIn(plan).data === 'users') {
+  if (plan.ownership.data === 'users') {
     const where = andList(instances.flatMap(({ label, hasClients }) => (hasClients ? label : [])));
     return `The tests leave their data behind in ${where}${hasLoad ? ', for hundreds of ids' : ''}.`;
   }
@@ -38,7 +37,7 @@ function dataLine({ deployment, instances = [] }: Target, plan: Plan, hasLoad: b
 /** What a dry run says about stepping. A real run announces it only once it has seen a statement. */
 export function steppingLines(file: AppFile, plan: Plan): readonly string[] {
   const { stepping } = plan;
-  if (stepping === undefined || ownershipIn(plan).processes !== 'ours') return [];
+  if (stepping === undefined || plan.ownership.processes !== 'ours') return [];
   return stepping.isAll === true ? replayLines(file, plan) : [steppingLine(stepping, 'PostgreSQL, MySQL and Redis')];
 }
 

@@ -7,7 +7,6 @@ import {
   meansAll,
   nemesesOf,
   nemesisOfFault,
-  ownershipIn,
   PRIORITY,
   RoundDrawer,
   suitsTier,
@@ -124,7 +123,7 @@ export function applicationSchedule(
   if (rounds.length === 0) return undefined;
   const comparingMs = comparingMsOf(file, options);
   const timeMs = time ?? MOST_LOAD_MS + pausesMs + comparingMs;
-  const fullCalmMs = isAddressedByUser(ownershipIn(plan)) ? CALM.atMs : CALM.ms;
+  const fullCalmMs = isAddressedByUser(plan.ownership) ? CALM.atMs : CALM.ms;
   const usualCalmMs = Math.min(fullCalmMs, Math.round(CALM.share * timeMs));
   const calmMs = isDefault ? Math.max(usualCalmMs, comparingMs) : usualCalmMs;
   const length = { timeMs, calmMs, ...(time === undefined && { playsOnce: true as const }) };

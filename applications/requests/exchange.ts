@@ -221,7 +221,7 @@ export class Exchange {
     const hasOwnCredentials = Object.keys(request.options.headers ?? {}).some((name) => CREDENTIALS.test(name));
     const mayBeLoggedOut = purpose !== 'login' && !route.isOutside && trustsSession !== true;
     const hasSession = mayBeLoggedOut && (identity.hasSession || hasOwnCredentials);
-    // Released test files rely on a cookie without a Path going everywhere. A user is as strict as a browser.
+    // The cookies of `login` go with every later request, unless they have a Path. A user is as strict as a browser.
     identity.keepCookiesOf(response, user === undefined ? '/' : request.message.path, clock.wallMs());
     const meaning = meaningOf(request, response, { outcome, hasSession, isUsual });
     const { fate, marks } = meaning;

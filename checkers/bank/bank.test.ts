@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History } from '../../src/index.js';
+import { History } from '../../src/internal.js';
 import { CONTEXT, script } from '../testing/script.js';
 import { bank, type BankOptions } from './index.js';
 

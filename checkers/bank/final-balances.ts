@@ -1,6 +1,5 @@
 /** A transfer that is lost or repeated as a whole keeps the total. It shows only in the final reads of a run. */
-import type { Anomaly } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { plural, type Anomaly } from '../../src/internal.js';
 import { brief } from '../shared/brief.js';
 import type { FinalPhase } from '../shared/final-phase.js';
 import { eventsOf, showSpan } from '../shared/words.js';

@@ -1,6 +1,5 @@
 /** The findings of the bank checker. Each kind is reported once, for one read that shows it. */
-import type { Anomaly, Operation } from '../../src/index.js';
-import { plural, showCount } from '../../src/internal.js';
+import { plural, showCount, type Anomaly, type Operation } from '../../src/internal.js';
 import { brief } from '../shared/brief.js';
 import { eventsOf, listOf, showSpan, showValue } from '../shared/words.js';
 import type { Accounts } from './accounts.js';

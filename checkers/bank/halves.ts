@@ -1,5 +1,5 @@
 /** Explains a wrong total by transfers of which a read saw only one side. */
-import { answeredBy } from '../../src/index.js';
+import { answeredBy } from '../../src/internal.js';
 import { rounded, type Ledger, type Reading, type State, type Transfer } from './ledger.js';
 
 /** The searches count steps, so that a history always gets the same explanation. */

@@ -1,5 +1,9 @@
 import {
+  ifTimeAllows,
   isUsageError,
+  OutOfTime,
+  plural,
+  showCount,
   type Anomaly,
   type Call,
   type CheckContext,
@@ -7,8 +11,7 @@ import {
   type CheckResult,
   type History,
   type Operation,
-} from '../../src/index.js';
-import { ifTimeAllows, OutOfTime, plural, showCount } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { fewCommits } from '../shared/aborts.js';
 import { unexplained } from '../shared/budget.js';
 import { afterWaiting, finalPhaseOf, stillBehind, type FinalPhase } from '../shared/final-phase.js';

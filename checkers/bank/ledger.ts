@@ -1,6 +1,5 @@
 /** Reads the balances and transfers of a bank from its operations. */
-import { canonical, FaultlineError, isNumber, isRecord, type Operation } from '../../src/index.js';
-import { groupBy } from '../../src/internal.js';
+import { canonical, FaultlineError, groupBy, isNumber, isRecord, type Operation } from '../../src/internal.js';
 import { showValue } from '../shared/words.js';
 
 /** Balances by account. An account without a balance is left out. */

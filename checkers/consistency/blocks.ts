@@ -1,4 +1,4 @@
-import type { AnomalyEdge } from '../../src/index.js';
+import type { AnomalyEdge } from '../../src/internal.js';
 import { brief, type Brief, type Finding } from '../shared/brief.js';
 import { casEdges } from '../shared/edges.js';
 import { eventsOf, listOf, showOperation, showRefusal, showValue } from '../shared/words.js';

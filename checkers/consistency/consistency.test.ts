@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, realClock, type Op, type Verdict } from '../../src/index.js';
+import { History, realClock, type Op, type Verdict } from '../../src/internal.js';
 import { CONTEXT } from '../testing/script.js';
 import {
   consistency,

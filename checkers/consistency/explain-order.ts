@@ -1,4 +1,4 @@
-import type { AnomalyEdge, Operation } from '../../src/index.js';
+import type { AnomalyEdge, Operation } from '../../src/internal.js';
 import { brief, noOrder, type Finding } from '../shared/brief.js';
 import { edge as edgeOf, IN_SESSION } from '../shared/edges.js';
 import { listOf, showCall, showOperation, showValue } from '../shared/words.js';

@@ -1,4 +1,4 @@
-import { FaultlineError, type Checker } from '../../src/index.js';
+import { FaultlineError, type Checker } from '../../src/internal.js';
 import { modelOf } from '../linearizable/models/index.js';
 import { interpretedOperations } from '../meaning/index.js';
 import { LEVELS, PROMISES, type Level } from './levels.js';

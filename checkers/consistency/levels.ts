@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../src/index.js';
+import type { CheckResult } from '../../src/internal.js';
 import type { Finding } from '../shared/brief.js';
 
 /** The session guarantees (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", PDIS 1994). */

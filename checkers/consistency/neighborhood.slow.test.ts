@@ -1,6 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { tableOf, type Op } from '../../src/index.js';
-import { deadlineIn } from '../../src/internal.js';
+import { deadlineIn, tableOf, type Op } from '../../src/internal.js';
 import { checkHistory } from '../check-history.js';
 import { operationsOf } from '../testing/arbitrary.js';
 import { longRun, registerService } from '../testing/long-run.js';

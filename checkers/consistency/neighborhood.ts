@@ -1,4 +1,4 @@
-import { OUTCOME, type Key, type OpTable } from '../../src/index.js';
+import { OUTCOME, type Key, type OpTable } from '../../src/internal.js';
 import { Accesses } from '../linearizable/accesses.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { objectsOf, type ObjectHistory } from '../linearizable/object-history.js';

@@ -1,5 +1,4 @@
-import { mergeVerdicts, type UnknownReason, type Verdict } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { mergeVerdicts, plural, type UnknownReason, type Verdict } from '../../src/internal.js';
 import type { Finding } from '../shared/brief.js';
 import { atMost, remainingMs, type Budget } from '../shared/budget.js';
 import { listOf } from '../shared/words.js';

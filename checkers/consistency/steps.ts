@@ -1,4 +1,4 @@
-import { canonical, FaultlineError, isClientOp, type Key, type Operation } from '../../src/index.js';
+import { canonical, FaultlineError, isClientOp, type Key, type Operation } from '../../src/internal.js';
 
 /** An operation that certainly happened, or an indeterminate one that may have to be placed. */
 export interface Step {

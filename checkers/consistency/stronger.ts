@@ -1,4 +1,4 @@
-import { tableOf, type Operation } from '../../src/index.js';
+import { tableOf, type Operation } from '../../src/internal.js';
 import { checkTable } from '../linearizable/check.js';
 import { remainingMs, type Budget } from '../shared/budget.js';
 import type { Steps } from './steps.js';

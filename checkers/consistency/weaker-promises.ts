@@ -1,5 +1,4 @@
-import { tableOf, type Clock, type Operation, type Verdict } from '../../src/index.js';
-import { ifTimeAllows } from '../../src/internal.js';
+import { ifTimeAllows, tableOf, type Clock, type Operation, type Verdict } from '../../src/internal.js';
 import { budgetOf, type Budget, type Limits } from '../shared/budget.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { listOf } from '../shared/words.js';

@@ -1,5 +1,4 @@
-import { OUTCOME, type History, type RecordedFault } from '../../src/index.js';
-import { firstPosition } from '../../src/internal.js';
+import { firstPosition, OUTCOME, type History, type RecordedFault } from '../../src/internal.js';
 import { isAbandonedAt, isAnsweredAt, isOkAt } from '../shared/rows.js';
 
 /** What the clients noticed of the faults. Long readers are left out, as they outlast a fault without being held up. */

@@ -1,5 +1,5 @@
 /** Decides who needs a majority, and which cuts took it away. */
-import type { RecordedFault } from '../../src/index.js';
+import type { RecordedFault } from '../../src/internal.js';
 import { peersOf, replicasOf, type Layout } from '../shared/layout.js';
 import { reignAt, successionsOf, type Reign } from './failovers.js';
 import { isBetweenNamed } from './fault-aim.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { TRAITS_OF_OLD_RUNS } from '../../src/history/harm.js';
-import { grudgeRecord, isolateFirst, type CheckContext, type Op, type Timing } from '../../src/index.js';
+import { USUAL_TRAITS } from '../../src/history/harm.js';
+import { grudgeRecord, isolateFirst, type CheckContext, type Op, type Timing } from '../../src/internal.js';
 import { CONTEXT, history } from '../testing/script.js';
 import { coverage } from './index.js';
 
@@ -44,7 +44,7 @@ async function judge(events: readonly Event[][], timing: Partial<Timing> = {}, c
     ...CONTEXT,
     nodes: ['n1', 'n2', 'n3'],
     nemeses: [...nemeses],
-    nemesisTraits: TRAITS_OF_OLD_RUNS,
+    nemesisTraits: USUAL_TRAITS,
     timing: { failover: true, namesLeader: true, quietMs: 30_000, adaptsBound: true, ...timing },
     ...context,
   });
@@ -248,7 +248,7 @@ describe('the writes that the faults met', () => {
       ...CONTEXT,
       nodes: ['n1', 'n2', 'n3'],
       nemeses: ['kill'],
-      nemesisTraits: TRAITS_OF_OLD_RUNS,
+      nemesisTraits: USUAL_TRAITS,
       timing: { failover: false, namesLeader: false, quietMs: 30_000, adaptsBound: true },
       ...context,
     });

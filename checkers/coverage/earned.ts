@@ -1,5 +1,11 @@
-import type { Anomaly, CheckContext, History, RecordedFault } from '../../src/index.js';
-import { abandonsWrites, plural } from '../../src/internal.js';
+import {
+  abandonsWrites,
+  plural,
+  type Anomaly,
+  type CheckContext,
+  type History,
+  type RecordedFault,
+} from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import type { Layout } from '../shared/layout.js';
 import { failoverEvidence } from './failover-evidence.js';
@@ -24,7 +30,7 @@ export interface Earned {
   readonly details: { readonly failoverEvidence: string; readonly uncounted: Readonly<Record<number, string>> };
 }
 
-/** Returns undefined if the plan does not say what to expect: older runs keep the verdict that they had. */
+/** Returns undefined if the plan has no `timing`, because nothing then says what to expect of a failover. */
 export function earned(
   history: History,
   all: readonly RecordedFault[],

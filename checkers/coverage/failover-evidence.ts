@@ -1,5 +1,14 @@
-import { NS_PER_MS, type Anomaly, type CheckContext, type RecordedFault, type Timing } from '../../src/index.js';
-import { namesNodes, plural, SpanIndex, STEERED } from '../../src/internal.js';
+import {
+  namesNodes,
+  NS_PER_MS,
+  plural,
+  SpanIndex,
+  STEERED,
+  type Anomaly,
+  type CheckContext,
+  type RecordedFault,
+  type Timing,
+} from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { emptyGroups, isDivided, peersOf, replicasOf, type Layout } from '../shared/layout.js';
 import { listOf, showShards } from '../shared/words.js';

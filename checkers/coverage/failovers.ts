@@ -1,13 +1,15 @@
-import { NS_PER_MS, type History, type RecordedFault } from '../../src/index.js';
 import {
   firstPosition,
   groupBy,
   inForce,
   isRace,
   leaderNote,
+  NS_PER_MS,
   roundEndNote,
   roundStartNote,
   scopeIn,
+  type History,
+  type RecordedFault,
   type SpanIndex,
 } from '../../src/internal.js';
 import { mayHit } from './fault-aim.js';

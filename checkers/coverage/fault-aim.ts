@@ -1,6 +1,5 @@
 /** Says which part of a system a fault hit, and whether the user chose that part. */
-import type { CheckContext, RecordedFault } from '../../src/index.js';
-import { namesNodes } from '../../src/internal.js';
+import { namesNodes, type CheckContext, type RecordedFault } from '../../src/internal.js';
 
 /** The partitions that cut only the links between named nodes. Neither side is more of a target than the other. */
 const BETWEEN_NAMED = /^(between|from-to):/;

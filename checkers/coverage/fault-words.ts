@@ -1,5 +1,4 @@
-import { NS_PER_MS, type RecordedFault } from '../../src/index.js';
-import { isRace, namesNodes } from '../../src/internal.js';
+import { isRace, namesNodes, NS_PER_MS, type RecordedFault } from '../../src/internal.js';
 import { listOf } from '../shared/words.js';
 
 /** `kill one of n2` */

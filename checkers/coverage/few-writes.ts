@@ -1,20 +1,18 @@
 import {
   changesData,
-  isAnswered,
-  NS_PER_S,
-  type Anomaly,
-  type History,
-  type Operation,
-  type RecordedFault,
-} from '../../src/index.js';
-import {
   isAbandoned,
   isAcknowledged,
+  isAnswered,
   limitsIn,
+  NS_PER_S,
   phaseStart,
   plural,
   wasDeclined,
+  type Anomaly,
+  type History,
+  type Operation,
   type OperationList,
+  type RecordedFault,
 } from '../../src/internal.js';
 import { reasonOf } from '../shared/figures.js';
 

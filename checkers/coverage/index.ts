@@ -2,15 +2,21 @@ import { z } from 'zod';
 import {
   detourWords,
   faultsOf,
+  groupBy,
+  isRace,
+  isRunnerNote,
+  leaderNote,
+  plural,
+  showCount,
   type Anomaly,
   type CheckContext,
   type Checker,
   type CheckResult,
   type History,
   type Op,
+  type Reach,
   type RecordedFault,
-} from '../../src/index.js';
-import { groupBy, isRace, isRunnerNote, leaderNote, plural, showCount, type Reach } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { layoutOf, type Layout } from '../shared/layout.js';
 import { listOf } from '../shared/words.js';

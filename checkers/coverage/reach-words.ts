@@ -1,11 +1,14 @@
 /** Says in a few phrases which tiers and shards a run did not reach, or that it reached them all. */
-import type { Anomaly, CheckContext, History, RecordedFault } from '../../src/index.js';
 import {
   groupBy,
   orList,
   severalLeadersNote,
+  type Anomaly,
+  type CheckContext,
   type GroupReach,
+  type History,
   type Reach,
+  type RecordedFault,
   type TierReach,
 } from '../../src/internal.js';
 import type { Layout } from '../shared/layout.js';

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Tier } from '../../src/index.js';
-import type { Reach } from '../../src/internal.js';
+import type { Reach, Tier } from '../../src/internal.js';
 import type { Event } from '../testing/run-events.js';
 import { between, contextOf, cut, fault, GATEWAY, historyOf, leads, note, tier } from '../testing/tiered-runs.js';
 import { coverage } from './index.js';

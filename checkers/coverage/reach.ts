@@ -1,5 +1,13 @@
-import type { History, RecordedFault, Tier } from '../../src/index.js';
-import { groupBy, talksNote, type FaultCounts, type PairReach, type Reach } from '../../src/internal.js';
+import {
+  groupBy,
+  talksNote,
+  type FaultCounts,
+  type History,
+  type PairReach,
+  type Reach,
+  type RecordedFault,
+  type Tier,
+} from '../../src/internal.js';
 import { isDivided, type Layout } from '../shared/layout.js';
 import { isCut, type Leadership } from './failovers.js';
 import { hits } from './fault-aim.js';

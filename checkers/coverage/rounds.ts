@@ -1,5 +1,4 @@
-import type { Anomaly, History } from '../../src/index.js';
-import { isRunnerNote, roundEndNote } from '../../src/internal.js';
+import { isRunnerNote, roundEndNote, type Anomaly, type History } from '../../src/internal.js';
 import type { Leadership } from './failovers.js';
 import { countBelow } from '../shared/sorted.js';
 

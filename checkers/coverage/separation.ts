@@ -1,13 +1,15 @@
 /** Nodes that were not watched may have bypassed the links. Their network faults count only if they had an impact. */
 import {
+  harmByName,
+  inForce,
+  isRace,
   NS_PER_MS,
   NS_PER_S,
   type Anomaly,
   type CheckContext,
   type History,
   type RecordedFault,
-} from '../../src/index.js';
-import { harmByName, inForce, isRace } from '../../src/internal.js';
+} from '../../src/internal.js';
 import type { Layout } from '../shared/layout.js';
 import { isAbandonedAt, isAnsweredAt, nameAt } from '../shared/rows.js';
 import { isCut, leadershipOf } from './failovers.js';

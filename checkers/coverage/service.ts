@@ -1,13 +1,15 @@
 /** Finds the runs in which the service was not observed under faults. */
 import {
+  inForce,
   NS_PER_S,
+  phaseStart,
+  plural,
   type Anomaly,
   type CheckContext,
   type History,
   type RecordedFault,
   type Tier,
-} from '../../src/index.js';
-import { inForce, phaseStart, plural } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { isDivided, type Layout } from '../shared/layout.js';
 import { isAnsweredAt } from '../shared/rows.js';
 import { countBelow } from '../shared/sorted.js';

@@ -1,6 +1,13 @@
 /** Finds the runs of a system with tiers or shards that left its data alone. Smaller gaps only qualify the verdict. */
-import type { Anomaly, CheckContext, History, RecordedFault, Tier } from '../../src/index.js';
-import { orList, storingTiers } from '../../src/internal.js';
+import {
+  orList,
+  storingTiers,
+  type Anomaly,
+  type CheckContext,
+  type History,
+  type RecordedFault,
+  type Tier,
+} from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { emptyGroups, type Group, type Layout } from '../shared/layout.js';
 import { listOf, showShards } from '../shared/words.js';

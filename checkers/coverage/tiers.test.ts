@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckContext, Tier, Timing } from '../../src/index.js';
+import type { CheckContext, Tier, Timing } from '../../src/internal.js';
 import type { Event } from '../testing/run-events.js';
 import {
   between,

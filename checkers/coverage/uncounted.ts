@@ -1,5 +1,4 @@
-import { NS_PER_MS, type History, type RecordedFault, type Timing } from '../../src/index.js';
-import { roundEndNote } from '../../src/internal.js';
+import { NS_PER_MS, roundEndNote, type History, type RecordedFault, type Timing } from '../../src/internal.js';
 import { isDivided, replicasOf } from '../shared/layout.js';
 import { Calls } from './calls.js';
 import { electoratesOf } from './cut-off.js';

@@ -1,7 +1,18 @@
 /** Finds the requested nemeses and kinds of fault that never took effect, or never hit the leader. */
 import { z } from 'zod';
-import { faultsOf, type Anomaly, type CheckContext, type History, type RecordedFault } from '../../src/index.js';
-import { namesNodes, plural, reportsTimeout, scopedWord, scopeIn, type ScopedFault } from '../../src/internal.js';
+import {
+  faultsOf,
+  namesNodes,
+  plural,
+  reportsTimeout,
+  scopedWord,
+  scopeIn,
+  type Anomaly,
+  type CheckContext,
+  type History,
+  type RecordedFault,
+  type ScopedFault,
+} from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
 import { tookEffect } from './fault-words.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { History, type CheckContext, type Op } from '../../src/index.js';
+import { History, type CheckContext, type Op } from '../../src/internal.js';
 import { checkerOf } from '../index.js';
 import { deletes } from './index.js';
 import { onOtherKeys } from './other-keys.js';

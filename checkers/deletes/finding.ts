@@ -1,6 +1,16 @@
 /** Judges the operations on one doomed key. */
-import { answeredBy, canonical, NS_PER_MS, type Anomaly, type Operation } from '../../src/index.js';
-import { DELETE_KEY, isNoKey, KEY_CAME_BACK, LATE_DELETE, showMs } from '../../src/internal.js';
+import {
+  answeredBy,
+  canonical,
+  DELETE_KEY,
+  isNoKey,
+  KEY_CAME_BACK,
+  LATE_DELETE,
+  NS_PER_MS,
+  showMs,
+  type Anomaly,
+  type Operation,
+} from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 
 /** A key that is found sooner after its delete may just be slow to go. */

@@ -1,5 +1,13 @@
-import type { Checker, CheckResult, History } from '../../src/index.js';
-import { DELETE_KEY, groupBy, isDoomed, KEY_CAME_BACK, plural } from '../../src/internal.js';
+import {
+  DELETE_KEY,
+  groupBy,
+  isDoomed,
+  KEY_CAME_BACK,
+  plural,
+  type Checker,
+  type CheckResult,
+  type History,
+} from '../../src/internal.js';
 import { isOkAt, nameAt } from '../shared/rows.js';
 import { findingOf } from './finding.js';
 

@@ -1,5 +1,4 @@
-import { History, type Checker, type HistoryMonitor } from '../../src/index.js';
-import { isDoomed, withoutKeys } from '../../src/internal.js';
+import { History, isDoomed, withoutKeys, type Checker, type HistoryMonitor } from '../../src/internal.js';
 
 /** Several checkers usually ask for the same history. */
 const REMAINDERS = new WeakMap<History, History>();

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { CheckResult, Op } from '../../src/index.js';
+import type { CheckResult, Op } from '../../src/internal.js';
 import { run } from '../../tests/command.js';
 import { corporaPresent, DATA, overCorpora, recorded } from '../testing/corpora.js';
 import { judged, kindsOf } from './testing/samples.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History } from '../../src/index.js';
+import { History } from '../../src/internal.js';
 import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
 import { checkOperations, modelOf } from '../linearizable/index.js';
 import { CONTEXT } from '../testing/script.js';

@@ -1,6 +1,5 @@
 /** What a queue or a log can promise: how often a message is delivered, and in which order. */
-import { FaultlineError } from '../../src/index.js';
-import { orList } from '../../src/internal.js';
+import { FaultlineError, orList } from '../../src/internal.js';
 
 const DELIVERIES = {
   'exactly-once': 'No confirmed message is lost, and none is delivered twice.',

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { ndjsonLine } from '../../runner/formats/formats.js';
 import { ednLine } from '../../runner/formats/write-edn.js';
-import type { CheckResult } from '../../src/index.js';
+import type { CheckResult } from '../../src/internal.js';
 import { run, scratchFolder } from '../../tests/command.js';
 import { longerRuns } from '../../tests/long-runs.js';
 import { tryCorrectBrokers } from './testing/correct-brokers.js';

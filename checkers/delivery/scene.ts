@@ -1,13 +1,13 @@
 import {
   faultsOf,
   History,
+  showMs,
   type CheckContext,
   type Figure,
   type Op,
   type OpTable,
   type RecordedFault,
-} from '../../src/index.js';
-import { showMs } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { quantiles } from '../shared/quantiles.js';
 
 /** Readers count up by one where a file has no times. Real events are further apart than this on average. */

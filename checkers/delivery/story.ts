@@ -2,12 +2,17 @@
 import {
   answeredBy,
   canonical,
+  capitalized,
+  plural,
+  shorten,
+  showCount,
+  showTime,
   type AnomalyMoment,
   type CheckContext,
+  type FaultScene,
   type Operation,
   type OpTable,
-} from '../../src/index.js';
-import { capitalized, plural, shorten, showCount, showTime, type FaultScene } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { cutOff } from '../lost/blame.js';
 import { lossesOf, type Loss } from '../lost/losses.js';
 import type { LostElement } from '../lost/lost-element.js';

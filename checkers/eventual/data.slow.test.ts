@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, type Op } from '../../src/index.js';
+import { History, type Op } from '../../src/internal.js';
 import { corporaPresent, overCorpora, recorded } from '../testing/corpora.js';
 import { CONTEXT } from '../testing/script.js';
 import { eventual } from './index.js';

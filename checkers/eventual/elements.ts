@@ -1,5 +1,4 @@
-import { canonical, type Operation } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { canonical, plural, type Operation } from '../../src/internal.js';
 import { brief, type Finding } from '../shared/brief.js';
 import { eventsOf, listOf, showOperation, showRefusal, showSpan, showValue } from '../shared/words.js';
 import { endOf, isDone, readerOf, who, whoElse, type Done } from './final-reads.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, type CheckResult, type Op } from '../../src/index.js';
+import { History, type CheckResult, type Op } from '../../src/internal.js';
 import { CONTEXT } from '../testing/script.js';
 import { eventual } from './index.js';
 import type { EventualModel } from './promise.js';

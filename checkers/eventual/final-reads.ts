@@ -1,5 +1,14 @@
-import { answeredBy, NS_PER_MS, type CheckContext, type History, type Op, type Operation } from '../../src/index.js';
-import { groupBy, phaseStart, type OperationList } from '../../src/internal.js';
+import {
+  answeredBy,
+  groupBy,
+  NS_PER_MS,
+  phaseStart,
+  type CheckContext,
+  type History,
+  type Op,
+  type Operation,
+  type OperationList,
+} from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { healingOf, type Healing } from './healing.js';
 

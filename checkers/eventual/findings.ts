@@ -1,6 +1,5 @@
 /** Puts the review of a history into words: findings, remarks and advice. */
-import { NS_PER_MS, type CheckResult, type History } from '../../src/index.js';
-import { plural, showMs } from '../../src/internal.js';
+import { NS_PER_MS, plural, showMs, type CheckResult, type History } from '../../src/internal.js';
 import { lossBrief, lossesOf, tellLoss, type Loss } from '../lost/losses.js';
 import type { Finding } from '../shared/brief.js';
 import { WAIT_LONGER } from '../shared/final-phase.js';

@@ -1,5 +1,11 @@
-import { faultsOf, type CheckContext, type History, type Op, type RecordedFault } from '../../src/index.js';
-import { isAdminEvent } from '../../src/internal.js';
+import {
+  faultsOf,
+  isAdminEvent,
+  type CheckContext,
+  type History,
+  type Op,
+  type RecordedFault,
+} from '../../src/internal.js';
 
 /** When the faults of a history began and ended. */
 export interface Healing {

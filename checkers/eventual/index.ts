@@ -1,5 +1,15 @@
-import { History, type Call, type Checker, type CheckResult, type Operation, type OpTable } from '../../src/index.js';
-import { lastAuditEnd, phaseStart, plural, withoutAuditMark } from '../../src/internal.js';
+import {
+  History,
+  lastAuditEnd,
+  phaseStart,
+  plural,
+  withoutAuditMark,
+  type Call,
+  type Checker,
+  type CheckResult,
+  type Operation,
+  type OpTable,
+} from '../../src/internal.js';
 import { interpretedWithLag } from '../meaning/index.js';
 import { explainedInTime } from '../shared/budget.js';
 import { listOf } from '../shared/words.js';

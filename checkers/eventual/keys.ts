@@ -1,5 +1,4 @@
-import { NS_PER_MS, type History, type Key } from '../../src/index.js';
-import { DIRTY_READS, isRunnerNote, showMs } from '../../src/internal.js';
+import { DIRTY_READS, isRunnerNote, NS_PER_MS, showMs, type History, type Key } from '../../src/internal.js';
 import { listOf } from '../shared/words.js';
 import { Elements } from './elements.js';
 import { endingOf, endOf, isDone, readerOf, type Done, type Ending, type Setting } from './final-reads.js';

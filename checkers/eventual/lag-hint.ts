@@ -1,4 +1,4 @@
-import { History, type CheckResult, type OpTable } from '../../src/index.js';
+import { History, type CheckResult, type OpTable } from '../../src/internal.js';
 import { operationsIn } from '../check-history.js';
 import { FOR_GOOD } from '../lost/losses.js';
 import { checkEventual } from './index.js';

@@ -1,5 +1,4 @@
-import { NS_PER_MS, type Operation } from '../../src/index.js';
-import { showMs } from '../../src/internal.js';
+import { NS_PER_MS, showMs, type Operation } from '../../src/internal.js';
 import { quantiles } from '../shared/quantiles.js';
 import { endOf, readerOf, type Done, type Setting } from './final-reads.js';
 import type { Healing } from './healing.js';

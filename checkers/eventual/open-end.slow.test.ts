@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { History, Random, type CheckResult, type Op } from '../../src/index.js';
+import { History, Random, type CheckResult, type Op } from '../../src/internal.js';
 import { CONTEXT } from '../testing/script.js';
 import { eventual } from './index.js';
 

@@ -3,8 +3,7 @@
  * that is missing may still arrive. It counts as lost only if it had spread, and then stayed away from every reader
  * for much longer than anything lagged, while later writes arrived.
  */
-import type { Key } from '../../src/index.js';
-import { groupBy, plural } from '../../src/internal.js';
+import { groupBy, plural, type Key } from '../../src/internal.js';
 import { brief, type Finding } from '../shared/brief.js';
 import { countBelow } from '../shared/sorted.js';
 import { eventsOf, listOf, showOperation, showSpan, showValue } from '../shared/words.js';

@@ -1,6 +1,5 @@
 /** Finds the operations for which eventual consistency has no meaning. */
-import { isNumber, type Operation } from '../../src/index.js';
-import { orList } from '../../src/internal.js';
+import { isNumber, orList, type Operation } from '../../src/internal.js';
 import type { StatedReason } from '../shared/reasons.js';
 import { showOperation } from '../shared/words.js';
 import { isDone } from './final-reads.js';

@@ -1,5 +1,5 @@
 /** Judges every key of a history, and sums up what was found. */
-import { answeredBy, type History } from '../../src/index.js';
+import { answeredBy, type History } from '../../src/internal.js';
 import type { LostElement } from '../lost/lost-element.js';
 import type { Finding } from '../shared/brief.js';
 import { readerOf, settingOf, type Context, type Setting } from './final-reads.js';

@@ -1,4 +1,4 @@
-import { canonical, isUsageError, type CheckResult, type History, type Operation } from '../../src/index.js';
+import { canonical, isUsageError, type CheckResult, type History, type Operation } from '../../src/internal.js';
 import { checkTable } from '../linearizable/check.js';
 import type { CheckOptions } from '../linearizable/judge.js';
 import { modelOf } from '../linearizable/models/index.js';

@@ -1,4 +1,4 @@
-import type { Operation } from '../../src/index.js';
+import type { Operation } from '../../src/internal.js';
 import type { Finding } from '../shared/brief.js';
 import type { Done } from './final-reads.js';
 

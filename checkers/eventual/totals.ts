@@ -1,5 +1,4 @@
-import { isNumber, wholeNumber, type Operation } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { isNumber, plural, wholeNumber, type Operation } from '../../src/internal.js';
 import { brief, type Finding } from '../shared/brief.js';
 import { countBelow } from '../shared/sorted.js';
 import { eventsOf, listOf, showSpan } from '../shared/words.js';

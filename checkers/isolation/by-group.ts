@@ -1,4 +1,4 @@
-import type { Anomaly, OpTable } from '../../src/index.js';
+import type { Anomaly, OpTable } from '../../src/internal.js';
 import type { KeyFinding } from '../linearizable/judge.js';
 import { countBelow } from '../shared/sorted.js';
 

@@ -1,6 +1,12 @@
 /** Checks the transactions of a table, for runs, history files and the library. */
-import type { CheckResult, FaultlineError, OpTable } from '../../src/index.js';
-import { ifTimeAllows, transactionsOf, type Transactions } from '../../src/internal.js';
+import {
+  ifTimeAllows,
+  transactionsOf,
+  type CheckResult,
+  type FaultlineError,
+  type OpTable,
+  type Transactions,
+} from '../../src/internal.js';
 import type { CheckOptions } from '../linearizable/judge.js';
 import type { TransactionModel } from '../linearizable/models/index.js';
 import { budgetOf, inTime } from '../shared/budget.js';

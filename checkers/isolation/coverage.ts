@@ -1,4 +1,4 @@
-import { OUTCOME } from '../../src/index.js';
+import { OUTCOME } from '../../src/internal.js';
 import type { Chains } from './chains.js';
 import type { Coverage } from './decision.js';
 import { isState, type Observed } from './observed.js';

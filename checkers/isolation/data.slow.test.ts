@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { openHistory } from '../../runner/formats/import/open-history.js';
-import { History, tableOf, type Op } from '../../src/index.js';
-import { transactionsOf } from '../../src/internal.js';
+import { History, tableOf, transactionsOf, type Op } from '../../src/internal.js';
 import { budgetOf } from '../shared/budget.js';
 import { corporaPresent, DATA, manifest, overCorpora, recorded, type ManifestEntry } from '../testing/corpora.js';
 import { decideIsolation } from './decide.js';

@@ -1,5 +1,4 @@
-import { OUTCOME, type Verdict } from '../../src/index.js';
-import { ifTimeAllows } from '../../src/internal.js';
+import { ifTimeAllows, OUTCOME, type Verdict } from '../../src/internal.js';
 import { atMost, expired, limitHit, remainingMs, type Budget, type Limit } from '../shared/budget.js';
 import { chainsOf, linkUpdates, type Chains } from './chains.js';
 import { classify } from './classify.js';

@@ -1,5 +1,5 @@
 /** What `decideIsolation` returns. Transactions are rows and steps are numbers, both as in `Transactions`. */
-import type { Verdict } from '../../src/index.js';
+import type { Verdict } from '../../src/internal.js';
 import type { Limit } from '../shared/budget.js';
 import type { IsolationLevel } from './levels.js';
 

@@ -1,4 +1,4 @@
-import { FaultlineError, type OpTable } from '../../src/index.js';
+import { FaultlineError, type OpTable } from '../../src/internal.js';
 import { needsTime, type IsolationLevel } from './levels.js';
 import { STRICT } from './names.js';
 

@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../src/index.js';
+import type { CheckResult } from '../../src/internal.js';
 import type { Decision } from './decision.js';
 
 export function withRemark(result: CheckResult, remark: string): CheckResult {

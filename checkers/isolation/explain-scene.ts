@@ -1,6 +1,14 @@
 /** Names the transactions, keys and values of one violation. */
-import { answeredBy, canonical, type AnomalyActor, type Operation } from '../../src/index.js';
-import { groupBy, INITIAL, shorten, stepKey } from '../../src/internal.js';
+import {
+  answeredBy,
+  canonical,
+  groupBy,
+  INITIAL,
+  shorten,
+  stepKey,
+  type AnomalyActor,
+  type Operation,
+} from '../../src/internal.js';
 import { countBelow } from '../shared/sorted.js';
 import type { Dependency, Violation } from './decision.js';
 import type { QueriedTransactions } from './steps.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, type Op } from '../../src/index.js';
+import { History, type Op } from '../../src/internal.js';
 import { checkerOf } from '../index.js';
 import { checkIsolation, checkLinearizable, listAppendModel } from '../library.js';
 import { promisesOf } from '../model-table.js';

@@ -1,4 +1,4 @@
-import { pairFaults, type Checker, type CheckResult, type FaultlineError } from '../../src/index.js';
+import { pairFaults, type Checker, type CheckResult, type FaultlineError } from '../../src/internal.js';
 import { checkHistory } from '../check-history.js';
 import { modelOf, type TransactionModel } from '../linearizable/models/index.js';
 import { withMonitor } from '../linearizable/monitor.js';

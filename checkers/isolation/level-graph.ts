@@ -1,4 +1,4 @@
-import { OUTCOME } from '../../src/index.js';
+import { OUTCOME } from '../../src/internal.js';
 import type { Chains } from './chains.js';
 import { INNER, ONWARD, RT, RW, SO, WR, WW, type Graph } from './graph.js';
 import type { Observed } from './observed.js';

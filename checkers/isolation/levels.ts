@@ -1,4 +1,4 @@
-import type { Verdict } from '../../src/index.js';
+import type { Verdict } from '../../src/internal.js';
 
 /** The isolation levels, the strongest first, each with the levels that it implies directly. */
 const IMPLIES = {

@@ -1,6 +1,5 @@
 /** Reads the order of appends from the longest lists, and reports lists that no order of appends can make. */
-import { OUTCOME } from '../../src/index.js';
-import { INITIAL } from '../../src/internal.js';
+import { INITIAL, OUTCOME } from '../../src/internal.js';
 import { overwritten, type Observed } from './observed.js';
 import { NONE, nones } from './steps.js';
 import type { Tally } from './tally.js';

@@ -1,5 +1,4 @@
-import { FaultlineError } from '../../src/index.js';
-import { andList } from '../../src/internal.js';
+import { andList, FaultlineError } from '../../src/internal.js';
 import { implies, ISOLATION_LEVELS, strongestOf, type IsolationLevel } from './levels.js';
 
 /** The level at which transactions are judged unless another is promised. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, Random } from '../../src/index.js';
+import { History, Random } from '../../src/internal.js';
 import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
 import { checkOperations, modelOf } from '../linearizable/index.js';
 import { implies, isMinor, ISOLATION_LEVELS } from './levels.js';

@@ -1,6 +1,5 @@
 /** Judges each read by itself, and finds the state that it saw. */
-import { OUTCOME } from '../../src/index.js';
-import { INITIAL } from '../../src/internal.js';
+import { INITIAL, OUTCOME } from '../../src/internal.js';
 import { orderLists } from './lists.js';
 import type { Observed } from './observed.js';
 import { isWrongRow, orderRows } from './queries.js';

@@ -1,5 +1,4 @@
-import { FaultlineError } from '../../src/index.js';
-import type { Transactions } from '../../src/internal.js';
+import { FaultlineError, type Transactions } from '../../src/internal.js';
 import { countBelow } from '../shared/sorted.js';
 import { showOperation, showValue } from '../shared/words.js';
 import type { RepeatedValue } from './decision.js';

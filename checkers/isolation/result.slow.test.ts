@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { History, tableOf, type Anomaly, type CheckResult, type Op } from '../../src/index.js';
-import { transactionsOf, usableResult } from '../../src/internal.js';
+import {
+  History,
+  tableOf,
+  transactionsOf,
+  usableResult,
+  type Anomaly,
+  type CheckResult,
+  type Op,
+} from '../../src/internal.js';
 import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
 import { budgetOf } from '../shared/budget.js';
 import { decideIsolation } from './decide.js';

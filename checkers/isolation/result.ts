@@ -1,6 +1,17 @@
 /** Puts a decision into words and data for the console, the reports and `--json`. */
-import type { Anomaly, AnomalyEdge, CheckResult, Figure, UnknownReason } from '../../src/index.js';
-import { capitalized, andList, plural, showCount, showTime, type Transactions } from '../../src/internal.js';
+import {
+  andList,
+  capitalized,
+  plural,
+  showCount,
+  showTime,
+  type Anomaly,
+  type AnomalyEdge,
+  type CheckResult,
+  type Figure,
+  type Transactions,
+  type UnknownReason,
+} from '../../src/internal.js';
 import { explainedInTime } from '../shared/budget.js';
 import { eventsOf } from '../shared/words.js';
 import type { Coverage, Decision, Dependency, Violation, ViolationGroup } from './decision.js';

@@ -1,5 +1,4 @@
-import { OUTCOME } from '../../src/index.js';
-import { INITIAL, type Transactions } from '../../src/internal.js';
+import { INITIAL, OUTCOME, type Transactions } from '../../src/internal.js';
 import type { RepeatedValue } from './decision.js';
 
 export const NONE = -1;

@@ -1,6 +1,11 @@
 /** Recognizes a client that changes the types of values, which would otherwise look like a violation or a bad file. */
-import { tableOf, type CheckResult, type Operation } from '../../src/index.js';
-import { MalformedTransaction, type Transactions } from '../../src/internal.js';
+import {
+  MalformedTransaction,
+  tableOf,
+  type CheckResult,
+  type Operation,
+  type Transactions,
+} from '../../src/internal.js';
 import { checkOperations } from '../linearizable/check.js';
 import type { CheckOptions } from '../linearizable/judge.js';
 import { mistypedResult } from '../linearizable/validate.js';

@@ -2,8 +2,19 @@
  * The second half of the judgment that `faultline check` and the library share: does a violation rest on how the
  * history was read? It stands only once every doubt is refuted, so a lack of time never convicts.
  */
-import { canonical, type Anomaly, type CheckResult, type Operation, type OpTable } from '../../src/index.js';
-import { callText, deadlineIn, msLeft, OutOfTime, until, type Deadline } from '../../src/internal.js';
+import {
+  callText,
+  canonical,
+  deadlineIn,
+  msLeft,
+  OutOfTime,
+  until,
+  type Anomaly,
+  type CheckResult,
+  type Deadline,
+  type Operation,
+  type OpTable,
+} from '../../src/internal.js';
 import type { KeyFinding } from '../linearizable/judge.js';
 import { doubtsAbout, type Doubt } from '../misreading/doubts.js';
 import { keyGuesses, otherModels, sampleOf, startGuesses, type Guess } from '../misreading/guesses.js';

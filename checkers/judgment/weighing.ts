@@ -1,6 +1,5 @@
 /** The first half of the judgment that `faultline check` and the library share: is a valid history evidence? */
-import type { CheckResult, OpTable } from '../../src/index.js';
-import { beforeDeadline, plural, type Deadline } from '../../src/internal.js';
+import { beforeDeadline, plural, type CheckResult, type Deadline, type OpTable } from '../../src/internal.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { withResultsRemark } from '../own-model/missing-results.js';
 import { awaited, type Stages } from '../shared/stages.js';

@@ -1,5 +1,5 @@
 /** Finds the grants of a lock that overlap even if each expired as early as its lease allows. */
-import { canonical, NS_PER_MS, type Op, type Operation } from '../../src/index.js';
+import { canonical, NS_PER_MS, type Op, type Operation } from '../../src/internal.js';
 
 /** A server's clock may run slightly fast, and may count in whole milliseconds. */
 const DRIFT = { share: 0.01, ms: 2 };

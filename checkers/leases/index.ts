@@ -1,7 +1,10 @@
 /** Checks locks whose grants expire. */
 import {
   answeredBy,
+  formatDuration,
   NS_PER_MS,
+  plural,
+  showTime,
   type Anomaly,
   type Checker,
   type CheckResult,
@@ -10,8 +13,7 @@ import {
   type Key,
   type Op,
   type Operation,
-} from '../../src/index.js';
-import { formatDuration, plural, showTime } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { showProcess, showValue } from '../shared/words.js';
 import { ageMsOf, GRANTING, grantsOf, isRenewal, overlapsIn, type Grant, type Overlap } from './grants.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, NS_PER_MS, type Op } from '../../src/index.js';
+import { History, NS_PER_MS, type Op } from '../../src/internal.js';
 import { checkerOf } from '../index.js';
 import { script } from '../testing/script.js';
 

@@ -1,6 +1,16 @@
 /** Takes a history that was given to the library through the judgment of `faultline check`. */
-import { canonical, FaultlineError, type CheckResult, type Operation, type OpTable } from '../../src/index.js';
-import { capitalized, searchTies, Ties, type Deadline, type TieOutcome } from '../../src/internal.js';
+import {
+  canonical,
+  capitalized,
+  FaultlineError,
+  searchTies,
+  Ties,
+  type CheckResult,
+  type Deadline,
+  type Operation,
+  type OpTable,
+  type TieOutcome,
+} from '../../src/internal.js';
 import { questioned, type Inquiry } from '../judgment/questions.js';
 import { weighed } from '../judgment/weighing.js';
 import type { CheckOptions } from '../linearizable/judge.js';

@@ -1,4 +1,4 @@
-import type { Key } from '../../src/index.js';
+import type { Key } from '../../src/internal.js';
 import type { HistoryEvent } from './given-history.js';
 import { newRecording } from './recorded.js';
 

@@ -1,5 +1,4 @@
-import { OUTCOME, type CheckResult } from '../../src/index.js';
-import type { Transactions } from '../../src/internal.js';
+import { OUTCOME, type CheckResult, type Transactions } from '../../src/internal.js';
 import type { Coverage, Decision } from '../isolation/decision.js';
 import { ISOLATION_LEVELS } from '../isolation/levels.js';
 import { STRICT } from '../isolation/names.js';

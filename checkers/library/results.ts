@@ -1,5 +1,5 @@
 /** What the functions of the library return. */
-import type { Anomaly, Verdict } from '../../src/index.js';
+import type { Anomaly, Verdict } from '../../src/internal.js';
 import type { Coverage } from '../isolation/decision.js';
 import type { MajorLevel } from '../isolation/levels.js';
 import type { Explained } from '../linearizable/explanation.js';

@@ -1,5 +1,4 @@
-import { FaultlineError, type CheckResult } from '../../src/index.js';
-import { beforeDeadline, deadlineIn, ifLate } from '../../src/internal.js';
+import { beforeDeadline, deadlineIn, FaultlineError, ifLate, type CheckResult } from '../../src/internal.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { builtInName } from '../meaning/index.js';
 import { outOfTime } from '../shared/budget.js';

@@ -1,4 +1,4 @@
-import type { ValueTable } from '../../src/index.js';
+import type { ValueTable } from '../../src/internal.js';
 import type { Model } from './model.js';
 import { PENDING, type ObjectHistory } from './object-history.js';
 import { argumentId, NONE, resultId } from './quick/shared.js';

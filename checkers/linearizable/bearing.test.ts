@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../src/index.js';
+import type { Operation } from '../../src/internal.js';
 import { checkLinearizable } from '../library.js';
 import { historyOf, operationsOf, type Machine } from '../testing/arbitrary.js';
 import { bruteForce } from '../testing/brute-force.js';

@@ -1,13 +1,14 @@
 import {
   mergeVerdicts,
+  plural,
+  showCount,
   tableOf,
   type CheckResult,
   type Clock,
   type Key,
   type Operation,
   type OpTable,
-} from '../../src/index.js';
-import { plural, showCount } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { withSoundHints } from '../own-model/hints.js';
 import type { Task } from '../own-model/task.js';
 import { withEnoughBreadth } from '../own-model/widening.js';

@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
 import { readJepsenEdn, readJepsenLog } from '../../runner/formats/import/testing/whole-text.js';
-import { History, type Op } from '../../src/index.js';
+import { History, type Op } from '../../src/internal.js';
 import { corporaPresent, manifest, overCorpora, recorded, type ManifestEntry } from '../testing/corpora.js';
 import { CONTEXT } from '../testing/script.js';
 import { checkOperations } from './check.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { tableOf, type Op } from '../../src/index.js';
+import { tableOf, type Op } from '../../src/internal.js';
 import { budgetOf } from '../shared/budget.js';
 import { operationsOf } from '../testing/arbitrary.js';
 import { longRun, registerService, stringService, type Service } from '../testing/long-run.js';

@@ -1,4 +1,4 @@
-import { canonical, type AnomalyEdge, type Operation } from '../../src/index.js';
+import { canonical, type AnomalyEdge, type Operation } from '../../src/internal.js';
 import { brief, type Brief, type Finding } from '../shared/brief.js';
 import { casEdges, IN_TIME, olderValueEdges, type Use } from '../shared/edges.js';
 import { eventsOf, listOf, showCall, showOperation, showRefusal, showValue } from '../shared/words.js';

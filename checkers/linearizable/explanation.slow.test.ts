@@ -10,7 +10,7 @@ import { stackMachine } from '../testing/stack-machines.js';
 import { checkOperations } from './check.js';
 import type { KeyFinding } from './judge.js';
 import { modelOf } from './models/index.js';
-import type { Op, Operation } from '../../src/index.js';
+import type { Op, Operation } from '../../src/internal.js';
 import { firstInvalid } from '../testing/prefixes.js';
 
 const LIMITS = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29 };

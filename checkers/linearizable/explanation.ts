@@ -1,5 +1,4 @@
-import { answeredBy, canonical, tableOf, type Key, type Operation } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { answeredBy, canonical, plural, tableOf, type Key, type Operation } from '../../src/internal.js';
 import { lastToSucceed, noOrder } from '../shared/brief.js';
 import { atMost, type Budget } from '../shared/budget.js';
 import { showCall, eventsOf, listOf, showOperation } from '../shared/words.js';
@@ -19,7 +18,7 @@ export interface Explained {
   readonly key?: Key;
   readonly model: string;
   readonly message: string;
-  /** The brief of the same finding; absent in runs of older versions. */
+  /** The brief of the same finding, if it has one. */
   readonly brief?: string;
   /** The conflicting operations and their neighbors, in order of invocation. */
   readonly operations: readonly ExplainedOperation[];

@@ -1,4 +1,4 @@
-import type { Checker } from '../../src/index.js';
+import type { Checker } from '../../src/internal.js';
 import { checkHistory } from '../check-history.js';
 import type { AnyModel } from './model.js';
 import { usersModelOf } from './models/index.js';

@@ -1,4 +1,4 @@
-import type { Anomaly, Key, Operation, OpTable, ValueTable, Verdict } from '../../src/index.js';
+import type { Anomaly, Key, Operation, OpTable, ValueTable, Verdict } from '../../src/internal.js';
 import { givenBrief, noOrder, type Finding } from '../shared/brief.js';
 import { atMost, expired, remainingMs, UNEXPLAINED, type Budget, type Limits } from '../shared/budget.js';
 import { countBelow } from '../shared/sorted.js';

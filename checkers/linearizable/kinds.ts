@@ -1,4 +1,4 @@
-import type { ValueTable } from '../../src/index.js';
+import type { ValueTable } from '../../src/internal.js';
 import type { ModelOp, AnyModel } from './model.js';
 import { modelOp, PENDING, type ObjectHistory } from './object-history.js';
 

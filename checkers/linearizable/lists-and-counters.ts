@@ -5,6 +5,7 @@
 import {
   isUsageError,
   mergeVerdicts,
+  plural,
   type Anomaly,
   type CheckContext,
   type Checker,
@@ -13,8 +14,7 @@ import {
   type Key,
   type Operation,
   type Verdict,
-} from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { interpretedOperations, likelyTable } from '../meaning/index.js';
 import { atMost, budgetOf, expired, outOfTime, remainingMs, within, type Budget } from '../shared/budget.js';
 import { inTurns } from '../shared/turns.js';

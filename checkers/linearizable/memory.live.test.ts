@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
-import { tableOf } from '../../src/index.js';
+import { tableOf } from '../../src/internal.js';
 import { budgetOf } from '../shared/budget.js';
 import { operationsOf } from '../testing/arbitrary.js';
 import { script } from '../testing/script.js';

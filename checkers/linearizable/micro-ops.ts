@@ -1,4 +1,4 @@
-import { canonical } from '../../src/index.js';
+import { canonical } from '../../src/internal.js';
 
 /** One step of a transaction, as [action, key, value]. */
 export type MicroOp = readonly [string, unknown, unknown?];

@@ -1,4 +1,4 @@
-import type { AnomalyEdge, ModelOp, SequentialModel } from '../../src/index.js';
+import type { AnomalyEdge, ModelOp, SequentialModel } from '../../src/internal.js';
 import type { Breadth } from '../own-model/several.js';
 import type { Budget } from '../shared/budget.js';
 import type { Bearing } from './bearing.js';

@@ -2,8 +2,11 @@ import {
   canonical,
   FaultlineError,
   isClientOp,
+  isRunnerNote,
   NS_PER_MS,
   parseJson,
+  phaseOf,
+  plural,
   TableBuilder,
   type Anomaly,
   type Checker,
@@ -13,8 +16,7 @@ import {
   type Op,
   type OpTable,
   type ProcessId,
-} from '../../src/index.js';
-import { isRunnerNote, phaseOf, plural } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { searchable } from '../own-model/searchable.js';
 import { CHECK_EVERY, workClock } from '../shared/budget.js';
 import { listOf } from '../shared/words.js';

@@ -1,4 +1,5 @@
 import {
+  groupBy,
   OUTCOME,
   valueOf,
   type AnomalyRepeat,
@@ -8,8 +9,7 @@ import {
   type OpTable,
   type SequentialModel,
   type ValueTable,
-} from '../../src/index.js';
-import { groupBy } from '../../src/internal.js';
+} from '../../src/internal.js';
 import type { Brief } from '../shared/brief.js';
 import { censusOf } from '../shared/census.js';
 

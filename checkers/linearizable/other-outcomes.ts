@@ -4,8 +4,7 @@
  * state alone if the ID that a call returned is unknown. This builds a model in which a released operation may also
  * have any result that the same call has in the history. Its states are sets of the user's states.
  */
-import { ValueTable } from '../../src/index.js';
-import { groupBy } from '../../src/internal.js';
+import { groupBy, ValueTable } from '../../src/internal.js';
 import type { Context } from './decide.js';
 import { Kinds } from './kinds.js';
 import type { AnyModel, Model, ModelOp } from './model.js';

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { describe, expect, it, vi } from 'vitest';
-import { NS_PER_MS, realClock, TableBuilder, type CheckResult } from '../../src/index.js';
+import { NS_PER_MS, realClock, TableBuilder, type CheckResult } from '../../src/internal.js';
 import { checkInParallel } from './check.js';
 import { Judge } from './judge.js';
 import { modelOf } from './models/index.js';

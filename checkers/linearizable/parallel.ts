@@ -3,16 +3,17 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import {
-  messageOf,
-  type OpTable,
   answeredBy,
   canonical,
+  messageOf,
   parseJson,
   tableFrom,
+  unlessLate,
+  until,
   ValueTable,
   type Key,
-} from '../../src/index.js';
-import { unlessLate, until } from '../../src/internal.js';
+  type OpTable,
+} from '../../src/internal.js';
 import { withDeadline } from '../shared/budget.js';
 import type { CheckOptions, Judged } from './judge.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random, tableOf, type Op } from '../../src/index.js';
+import { Random, tableOf, type Op } from '../../src/internal.js';
 import { budgetOf } from '../shared/budget.js';
 import { operationsOf } from '../testing/arbitrary.js';
 import { bruteForce } from '../testing/brute-force.js';

@@ -1,4 +1,4 @@
-import { OUTCOME } from '../../src/index.js';
+import { OUTCOME } from '../../src/internal.js';
 import { CHECK_EVERY, expired, type Budget } from '../shared/budget.js';
 import type { Objects } from './object-history.js';
 import { OBSERVES, REFUSED, type Steps } from './plain-steps.js';

@@ -1,4 +1,4 @@
-import { OUTCOME, valueOf, type OpTable } from '../../src/index.js';
+import { OUTCOME, valueOf, type OpTable } from '../../src/internal.js';
 import type { AnyModel, ModelOp } from './model.js';
 import type { Objects } from './object-history.js';
 import { StateIds } from './state-ids.js';

@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { defineModel, Random, type ModelOp, type Op, type Operation, type SequentialModel } from '../../src/index.js';
+import {
+  defineModel,
+  Random,
+  type ModelOp,
+  type Op,
+  type Operation,
+  type SequentialModel,
+} from '../../src/internal.js';
 import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
 import { checkLinearizable } from '../library.js';
 import { operationsOf } from '../testing/arbitrary.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { defineModel, Random, tableOf, type ModelOp, type Op, type SequentialModel } from '../../src/index.js';
+import { defineModel, Random, tableOf, type ModelOp, type Op, type SequentialModel } from '../../src/internal.js';
 import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
 import { budgetOf } from '../shared/budget.js';
 import { operationsOf } from '../testing/arbitrary.js';

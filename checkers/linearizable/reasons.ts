@@ -1,5 +1,5 @@
 /** Lets a finding say why a user's model refuses the answer that no order explains. */
-import type { Operation } from '../../src/index.js';
+import type { Operation } from '../../src/internal.js';
 import { brief, givenBrief, type Finding } from '../shared/brief.js';
 import { showOperation } from '../shared/words.js';
 

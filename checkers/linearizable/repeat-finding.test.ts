@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, Random, type Op } from '../../src/index.js';
+import { History, Random, type Op } from '../../src/internal.js';
 import { CONTEXT, script } from '../testing/script.js';
 import { checkTable } from './check.js';
 

@@ -1,6 +1,5 @@
 /** Names the violation of a register after a call that ran twice, unless a stale or a dirty read fits as well. */
-import { answeredBy, canonical, type Operation } from '../../src/index.js';
-import { expectedValue, plural, writtenValue } from '../../src/internal.js';
+import { answeredBy, canonical, expectedValue, plural, writtenValue, type Operation } from '../../src/internal.js';
 import { brief } from '../shared/brief.js';
 import { eventsOf, showCall, showOperation, showValue } from '../shared/words.js';
 import type { Accesses } from './accesses.js';

@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { messageOf } from '../../src/index.js';
+import { messageOf } from '../../src/internal.js';
 import { Judge, type Inquiry } from './judge.js';
 import { budgetOf, expired, within } from '../shared/budget.js';
 import { ignoredResults, Objects } from './object-history.js';

@@ -1,6 +1,5 @@
 /** Looks for the calls that make a register with unique values linearizable if they are assumed to have run twice. */
-import type { Operation } from '../../src/index.js';
-import { groupBy } from '../../src/internal.js';
+import { groupBy, type Operation } from '../../src/internal.js';
 import { UNWRITTEN, type Accesses } from './accesses.js';
 import { failedOperations, operationOf, PENDING, type ObjectHistory } from './object-history.js';
 import { NONE } from './quick/shared.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random, type Op } from '../../src/index.js';
+import { Random, type Op } from '../../src/internal.js';
 import { checkLinearizable } from '../library.js';
 import { operationsOf } from '../testing/arbitrary.js';
 import { parseCalls } from '../testing/findings.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { defineModel, NS_PER_MS, realClock, tableOf, type Op } from '../../src/index.js';
+import { defineModel, NS_PER_MS, realClock, tableOf, type Op } from '../../src/internal.js';
 import { budgetOf } from '../shared/budget.js';
 import { inTurns } from '../shared/turns.js';
 import { operationsOf } from '../testing/arbitrary.js';

@@ -1,6 +1,5 @@
 /** Says what made a history too hard for the search, and what would help. */
-import type { Key } from '../../src/index.js';
-import { capitalized, plural, showCount } from '../../src/internal.js';
+import { capitalized, plural, showCount, type Key } from '../../src/internal.js';
 import type { Budget, Limit } from '../shared/budget.js';
 import type { Decision } from './decide.js';
 import type { AnyModel } from './model.js';

@@ -1,5 +1,4 @@
-import { answeredBy } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { answeredBy, plural } from '../../src/internal.js';
 import { explainUnique, type Explanation } from './explain-unique.js';
 import type { RegisterRole } from './model.js';
 import { operationOf, type ObjectHistory } from './object-history.js';

@@ -1,4 +1,4 @@
-import { FaultlineError, isNumber, type CheckResult } from '../../src/index.js';
+import { FaultlineError, isNumber, type CheckResult } from '../../src/internal.js';
 import { brief, type Finding } from '../shared/brief.js';
 import { eventsOf, showOperation } from '../shared/words.js';
 import type { ModelOp, AnyModel } from './model.js';

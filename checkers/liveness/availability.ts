@@ -1,5 +1,4 @@
-import { faultsOf, NS_PER_MS, type History } from '../../src/index.js';
-import { inForce, phaseStart, type OperationList } from '../../src/internal.js';
+import { faultsOf, inForce, NS_PER_MS, phaseStart, type History, type OperationList } from '../../src/internal.js';
 import { outcomesOf } from '../shared/figures.js';
 import { isAbandonedAt, isOkAt } from '../shared/rows.js';
 

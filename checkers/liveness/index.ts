@@ -1,5 +1,13 @@
-import type { CheckContext, Checker, CheckResult, History, UnknownReason, Verdict } from '../../src/index.js';
-import { SKIPPED, type OperationList } from '../../src/internal.js';
+import {
+  SKIPPED,
+  type CheckContext,
+  type Checker,
+  type CheckResult,
+  type History,
+  type OperationList,
+  type UnknownReason,
+  type Verdict,
+} from '../../src/internal.js';
 import { endIndexAt, failureAt, keyAt } from '../shared/rows.js';
 import { listOf } from '../shared/words.js';
 import { availabilityOf } from './availability.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { asRefusal } from '../../src/history/answered.js';
-import type { CheckContext, History, Op, OpError } from '../../src/index.js';
+import type { CheckContext, History, Op, OpError } from '../../src/internal.js';
 import { CONTEXT, history } from '../testing/script.js';
 import { liveness } from './index.js';
 

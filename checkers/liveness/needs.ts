@@ -1,6 +1,5 @@
 /** Lists what must be served again after the faults. */
-import type { CheckContext, History, Key, TimedTable } from '../../src/index.js';
-import type { OperationList } from '../../src/internal.js';
+import type { CheckContext, History, Key, OperationList, TimedTable } from '../../src/internal.js';
 import { groupByName } from '../shared/figures.js';
 import { keyAt, nameAt } from '../shared/rows.js';
 

@@ -1,6 +1,5 @@
 /** Decides whether a need was met in time. */
-import { NS_PER_MS, type History } from '../../src/index.js';
-import { corePhaseOf, phaseStart } from '../../src/internal.js';
+import { corePhaseOf, NS_PER_MS, phaseStart, type History } from '../../src/internal.js';
 import { endIndexAt } from '../shared/rows.js';
 import type { Need } from './needs.js';
 import type { IsServed } from './refusals.js';

@@ -1,6 +1,12 @@
 /** A service that rightly refuses, as for a seat that is sold, is not stuck. */
-import { OUTCOME, type Anomaly, type History, type Key } from '../../src/index.js';
-import { isDeclaredRefusal, type OperationList } from '../../src/internal.js';
+import {
+  isDeclaredRefusal,
+  OUTCOME,
+  type Anomaly,
+  type History,
+  type Key,
+  type OperationList,
+} from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { failureAt, isOkAt, keyAt, nameAt } from '../shared/rows.js';
 

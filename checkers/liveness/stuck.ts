@@ -1,6 +1,13 @@
 /** Puts the needs that were not met into words. */
-import { partWords, servedInPart, type Anomaly, type Operation, type ServedInPart } from '../../src/index.js';
-import { plural, type OperationList } from '../../src/internal.js';
+import {
+  partWords,
+  plural,
+  servedInPart,
+  type Anomaly,
+  type Operation,
+  type OperationList,
+  type ServedInPart,
+} from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { outcomesOf, reasonOf } from '../shared/figures.js';
 import { nameAt } from '../shared/rows.js';

@@ -1,4 +1,4 @@
-import { OUTCOME } from '../../src/index.js';
+import { OUTCOME } from '../../src/internal.js';
 import type { Ledger } from './ledger.js';
 
 /** Returns a test of whether a record lies below an offset that the system has named as the oldest that remains. */

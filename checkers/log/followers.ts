@@ -1,12 +1,16 @@
 /** Judges the followers of a run as the readers of a log. */
-import { History, type Anomaly, type Checker, type CheckResult, type Op } from '../../src/index.js';
 import {
   followerEventsIn,
   FOLLOWERS,
   formatDuration,
+  History,
   isRunnerNote,
   plural,
   SILENT_FOLLOWER,
+  type Anomaly,
+  type Checker,
+  type CheckResult,
+  type Op,
   type SilentFollowerNote,
 } from '../../src/internal.js';
 import { parseDelivery } from '../delivery/promises.js';

@@ -1,6 +1,5 @@
 /** Finds the records that a consumer group passed without getting them. */
-import { OUTCOME } from '../../src/index.js';
-import { orderOf } from '../../src/internal.js';
+import { orderOf, OUTCOME } from '../../src/internal.js';
 import { countBelowNear } from '../shared/sorted.js';
 import { above, type Known, type KnownOffsets } from './known.js';
 import { NEVER, NONE, type Ledger, type Partition } from './ledger.js';

@@ -1,14 +1,17 @@
 import {
+  andList,
   canonical,
   FaultlineError,
+  logStepsOf,
+  plural,
+  showCount,
   type Anomaly,
   type CheckContext,
   type Checker,
   type CheckResult,
   type Figure,
   type OpTable,
-} from '../../src/index.js';
-import { andList, logStepsOf, plural, showCount } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { parseDelivery, type Delivery } from '../delivery/promises.js';
 import { clockOf, delayFigures } from '../delivery/scene.js';
 import { Narrator } from '../delivery/story.js';

@@ -1,5 +1,4 @@
-import { wholeNumber, type Key, type OpTable } from '../../src/index.js';
-import { doubled, OWN_KEY, Pairs, type LogSteps } from '../../src/internal.js';
+import { doubled, OWN_KEY, Pairs, wholeNumber, type Key, type LogSteps, type OpTable } from '../../src/internal.js';
 import { NumberMap } from './number-map.js';
 import { Spans } from './spans.js';
 

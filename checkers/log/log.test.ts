@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, parseJson, type CheckResult, type Op } from '../../src/index.js';
+import { History, parseJson, type CheckResult, type Op } from '../../src/internal.js';
 import { CONTEXT, script } from '../testing/script.js';
 import { log } from './index.js';
 

@@ -1,6 +1,5 @@
 /** Turns the lost records of a log into findings, one for each fault that is to blame. */
-import { answeredBy, type Key, type Operation } from '../../src/index.js';
-import { orderOf } from '../../src/internal.js';
+import { answeredBy, orderOf, type Key, type Operation } from '../../src/internal.js';
 import type { LostElement } from '../lost/lost-element.js';
 import type { MarkedFinding } from './drawing/marks.js';
 import type { Ledger } from './ledger.js';

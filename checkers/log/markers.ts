@@ -1,5 +1,4 @@
-import { NS_PER_MS, type Anomaly, type Checker, type Operation } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { NS_PER_MS, plural, type Anomaly, type Checker, type Operation } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { finalPhaseOf } from '../shared/final-phase.js';
 import { keyAt } from '../shared/rows.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Random } from '../../src/index.js';
+import { Random } from '../../src/internal.js';
 import { NumberMap } from './number-map.js';
 
 it.each([1, 20, 200, 5000])('a NumberMap agrees with a Map for keys that are up to %d out of order', (disorder) => {

@@ -1,6 +1,17 @@
 /** Goes through the events once, fills in the ledger and follows each reader. */
-import { isNumber, isRecord, OUTCOME, valueOf, wholeNumber } from '../../src/index.js';
-import { isPartition, JOIN, malformedLogOperation, Pairs, SEND, STEPPED } from '../../src/internal.js';
+import {
+  isNumber,
+  isPartition,
+  isRecord,
+  JOIN,
+  malformedLogOperation,
+  OUTCOME,
+  Pairs,
+  SEND,
+  STEPPED,
+  valueOf,
+  wholeNumber,
+} from '../../src/internal.js';
 import { sendsEchoRecords } from './echoes.js';
 import { Group } from './groups.js';
 import { NEVER, NONE, type Ledger, type Partition } from './ledger.js';

@@ -1,6 +1,5 @@
 /** Finds the records that two committed transactions of one consumer group consumed. */
-import { OUTCOME } from '../../src/index.js';
-import { orderOf, Pairs } from '../../src/internal.js';
+import { orderOf, OUTCOME, Pairs } from '../../src/internal.js';
 import { countBelow } from '../shared/sorted.js';
 import type { Commits } from './commits.js';
 import type { Group } from './groups.js';

@@ -1,6 +1,5 @@
 /** The moments of which the stories of a log's anomalies are made. */
-import { answeredBy, OUTCOME, type Operation } from '../../src/index.js';
-import { stepKey } from '../../src/internal.js';
+import { answeredBy, OUTCOME, stepKey, type Operation } from '../../src/internal.js';
 import { answerTo, received, sent, short, wrong, type Beat } from '../delivery/story.js';
 import { NONE, type Ledger, type Sighting } from './ledger.js';
 import type { Span } from './spans.js';

@@ -1,6 +1,5 @@
 /** Puts the anomalies of a log into words. */
-import type { Operation } from '../../src/index.js';
-import { plural, showCount, stepKey } from '../../src/internal.js';
+import { plural, showCount, stepKey, type Operation } from '../../src/internal.js';
 import { lossSentence, short, wrong, type Beat, type Narrator } from '../delivery/story.js';
 import { tellLoss, type Loss } from '../lost/losses.js';
 import { brief, type Finding } from '../shared/brief.js';

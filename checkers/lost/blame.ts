@@ -1,14 +1,17 @@
 /** Finds the fault that is to blame for a lost write. */
-import { NS_PER_S, type History, type RecordedFault, type Tier } from '../../src/index.js';
 import {
   abandonsWrites,
   disappearanceOf,
   firstPosition,
   hadNoOtherFault,
+  NS_PER_S,
   scenesOf,
   SpanIndex,
   storingTiers,
   tierOf,
+  type History,
+  type RecordedFault,
+  type Tier,
 } from '../../src/internal.js';
 import { isAbandonedAt } from '../shared/rows.js';
 import { listOf } from '../shared/words.js';

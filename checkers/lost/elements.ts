@@ -1,6 +1,5 @@
 /** Finds the acknowledged additions that the last reads of a grow-only set or list lack. */
-import type { History, Key, Operation } from '../../src/index.js';
-import { identity, isAddition } from '../../src/internal.js';
+import { identity, isAddition, type History, type Key, type Operation } from '../../src/internal.js';
 import { finalPhaseOf, type FinalPhase } from '../shared/final-phase.js';
 import { isLongAfter, type LostElement } from './lost-element.js';
 

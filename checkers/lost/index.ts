@@ -1,12 +1,16 @@
 import {
-  type CheckContext,
+  faultsOf,
+  isAddition,
+  phaseStart,
+  plural,
+  showCount,
+  until,
   type Anomaly,
+  type CheckContext,
   type Checker,
   type CheckResult,
   type History,
-  faultsOf,
-} from '../../src/index.js';
-import { isAddition, phaseStart, plural, showCount, until } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { explainedOperation, type Explained } from '../linearizable/explanation.js';
 import type { Finding } from '../shared/brief.js';
 import { explainedInTime } from '../shared/budget.js';

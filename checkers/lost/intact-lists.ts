@@ -1,6 +1,5 @@
 /** Shows from the steps of a table that nearly all keys have lost nothing, which spares building their transactions. */
-import type { History, Key } from '../../src/index.js';
-import { INITIAL, storedSteps, type Transactions } from '../../src/internal.js';
+import { INITIAL, storedSteps, type History, type Key, type Transactions } from '../../src/internal.js';
 import type { FinalPhase } from '../shared/final-phase.js';
 import { isOkAt } from '../shared/rows.js';
 

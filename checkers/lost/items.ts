@@ -1,6 +1,5 @@
 /** Sorts the steps of transactions by the list or register that they touch. */
-import { canonical, type Operation } from '../../src/index.js';
-import { isReadStep, stepsOf } from '../../src/internal.js';
+import { canonical, isReadStep, stepsOf, type Operation } from '../../src/internal.js';
 
 export interface Write {
   readonly operation: Operation;

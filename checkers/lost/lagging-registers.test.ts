@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History } from '../../src/index.js';
+import { History } from '../../src/internal.js';
 import { phase, type Event } from '../testing/run-events.js';
 import { missingInRegisters } from './lagging-registers.js';
 

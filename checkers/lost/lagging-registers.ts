@@ -1,6 +1,5 @@
 /** Finds the lost writes of registers whose promise ignores real time, so that any node may lag. */
-import { canonical, type History, type Key, type Operation } from '../../src/index.js';
-import { groupBy, writtenValue } from '../../src/internal.js';
+import { canonical, groupBy, writtenValue, type History, type Key, type Operation } from '../../src/internal.js';
 import { finalPhaseOf, type FinalPhase } from '../shared/final-phase.js';
 import type { LostElement } from './lost-element.js';
 import { registerEnds, type RegisterEnd } from './registers.js';

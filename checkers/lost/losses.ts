@@ -1,6 +1,6 @@
-import { answeredBy, type History, type Op, type RecordedFault, type Tier } from '../../src/index.js';
 import {
   aboutGroupOf,
+  answeredBy,
   firstPosition,
   groupBy,
   groupsNote,
@@ -8,6 +8,10 @@ import {
   plural,
   showCount,
   showTime,
+  type History,
+  type Op,
+  type RecordedFault,
+  type Tier,
 } from '../../src/internal.js';
 import { brief, type Brief } from '../shared/brief.js';
 import { eventsOf, listOf, showShards, showValue } from '../shared/words.js';

@@ -1,4 +1,4 @@
-import { answeredBy, NS_PER_S, type Key, type Operation } from '../../src/index.js';
+import { answeredBy, NS_PER_S, type Key, type Operation } from '../../src/internal.js';
 
 /** A write that no node shows this long after its acknowledgment counts as lost, not as late. */
 const OVERDUE_NS = 5 * NS_PER_S;

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { History, type Op } from '../../src/index.js';
-import { transactionsOf } from '../../src/internal.js';
+import { History, transactionsOf, type Op } from '../../src/internal.js';
 import { modelOf } from '../linearizable/index.js';
 import { historyOf, operationsOf } from '../testing/arbitrary.js';
 import { bruteForce } from '../testing/brute-force.js';

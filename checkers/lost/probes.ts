@@ -2,8 +2,7 @@
  * The writes of the final phase are probes: they come after all others, so a node that shows one has caught up. Until
  * then, it may lack any write without having lost it.
  */
-import { canonical, NS_PER_MS, type Operation } from '../../src/index.js';
-import { isReadStep, onlySelects, stepsOf } from '../../src/internal.js';
+import { canonical, isReadStep, NS_PER_MS, onlySelects, stepsOf, type Operation } from '../../src/internal.js';
 import type { FinalPhase } from '../shared/final-phase.js';
 import { valuesIn, type Item } from './items.js';
 

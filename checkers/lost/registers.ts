@@ -1,6 +1,13 @@
 /** Finds the registers of a run that end with an older value than their last acknowledged write. */
-import { canonical, type History, type Key, type Operation } from '../../src/index.js';
-import { groupBy, identity, writtenValue } from '../../src/internal.js';
+import {
+  canonical,
+  groupBy,
+  identity,
+  writtenValue,
+  type History,
+  type Key,
+  type Operation,
+} from '../../src/internal.js';
 import { finalPhaseOf, type FinalPhase } from '../shared/final-phase.js';
 import { isLongAfter, type LostElement } from './lost-element.js';
 

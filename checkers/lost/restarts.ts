@@ -1,6 +1,14 @@
 /** Finds the writes to registers that a single node no longer had after a restart, whatever was written later. */
-import { canonical, faultsOf, type CheckContext, type History, type Operation } from '../../src/index.js';
-import { expectedValue, groupBy, writtenValue } from '../../src/internal.js';
+import {
+  canonical,
+  expectedValue,
+  faultsOf,
+  groupBy,
+  writtenValue,
+  type CheckContext,
+  type History,
+  type Operation,
+} from '../../src/internal.js';
 import { countBelow } from '../shared/sorted.js';
 import type { LostElement } from './lost-element.js';
 import { isRegister, olderValueTest } from './registers.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Operation } from '../../src/index.js';
+import type { Operation } from '../../src/internal.js';
 import { rowItemsOf } from './rows.js';
 
 function txn(type: 'ok' | 'fail' | 'info', ...value: readonly unknown[]): Operation {

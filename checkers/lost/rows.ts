@@ -1,6 +1,12 @@
 /** Presents the rows of one key as a list whose elements are their changes. A query shows some of those. */
-import type { Operation } from '../../src/index.js';
-import { isQueryStep, rangeStepsOf, type QueryStep, type RangeStep, type RowStep } from '../../src/internal.js';
+import {
+  isQueryStep,
+  rangeStepsOf,
+  type Operation,
+  type QueryStep,
+  type RangeStep,
+  type RowStep,
+} from '../../src/internal.js';
 import type { Item } from './items.js';
 
 /** "delete of row 3". */

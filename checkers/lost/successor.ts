@@ -1,6 +1,5 @@
 /** Finds the change of leader that followed a lost write. */
-import type { History, RecordedFault } from '../../src/index.js';
-import { firstPosition, leaderNote } from '../../src/internal.js';
+import { firstPosition, leaderNote, type History, type RecordedFault } from '../../src/internal.js';
 import { showShards } from '../shared/words.js';
 
 /** A leader that the monitor saw, and when, in nanoseconds. */

@@ -1,4 +1,4 @@
-import type { CheckResult, History } from '../../src/index.js';
+import type { CheckResult, History } from '../../src/internal.js';
 import { finalPhaseOf } from '../shared/final-phase.js';
 import { lostInTransactions } from './transactions.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { faultsOf, type Tier } from '../../src/index.js';
+import { faultsOf, type Tier } from '../../src/internal.js';
 import { op, type Event } from '../testing/run-events.js';
 import { cut, fault, GATEWAY, historyOf, leads, note, tier } from '../testing/tiered-runs.js';
 import { groupShares, lossesOf, tellLoss } from './losses.js';

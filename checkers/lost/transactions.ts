@@ -1,6 +1,15 @@
 /** Finds the acknowledged writes of transactions that the final reads of a run lack. */
-import { canonical, type Call, type History, type Key, type Op, type Operation } from '../../src/index.js';
-import { groupBy, isTransaction, type OperationList } from '../../src/internal.js';
+import {
+  canonical,
+  groupBy,
+  isTransaction,
+  type Call,
+  type History,
+  type Key,
+  type Op,
+  type Operation,
+  type OperationList,
+} from '../../src/internal.js';
 import { finalPhaseOf, type FinalPhase } from '../shared/final-phase.js';
 import { intactLists } from './intact-lists.js';
 import { itemsOf, valuesIn, type Item, type Read, type Write } from './items.js';

@@ -1,5 +1,5 @@
 /** Interprets the operations that find a key missing or a queue empty. */
-import { isRefusal, OUTCOME, type OpError, type OpTable } from '../../src/index.js';
+import { isRefusal, OUTCOME, type OpError, type OpTable } from '../../src/internal.js';
 import { censusOf } from '../shared/census.js';
 import { reviseDeletes } from './deletes.js';
 import { saysNothingThere, type Certainty } from './replies.js';

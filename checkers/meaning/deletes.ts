@@ -1,5 +1,5 @@
 /** Interprets deletes. The models have none, so a delete becomes a write of the state of a missing key. */
-import { OUTCOME } from '../../src/index.js';
+import { OUTCOME } from '../../src/internal.js';
 import type { AnyModel } from '../linearizable/model.js';
 import type { Meaning, Revision } from './revision.js';
 import type { Terms } from './terms.js';

@@ -11,7 +11,7 @@ import {
   type History,
   type Operation,
   type OpTable,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { isTransactionModel, modelOf, models } from '../linearizable/models/index.js';
 import { shorten } from '../shared/brief.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, parseJson, tableOf, type CheckResult, type Op, type Verdict } from '../../src/index.js';
+import { History, parseJson, tableOf, type CheckResult, type Op, type Verdict } from '../../src/internal.js';
 import { consistency } from '../consistency/index.js';
 import { eventual } from '../eventual/index.js';
 import { checkLinearizable, checkPromise, Recorder } from '../library.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { History, Random, type Op } from '../../src/index.js';
+import { History, Random, type Op } from '../../src/internal.js';
 import { checkLinearizable, checkPromise } from '../library.js';
 import { checkerVerdict } from '../testing/checker-verdict.js';
 import type { AnyModel } from '../linearizable/model.js';

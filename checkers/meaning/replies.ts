@@ -1,5 +1,5 @@
 /** The words in which clients report that nothing is there, or that a change was done or refused. */
-import { isRecord, isRefusal, type OpError } from '../../src/index.js';
+import { isRecord, isRefusal, type OpError } from '../../src/internal.js';
 import { CONDITIONAL_CHANGES, TAKES } from './terms.js';
 
 /** `maybe` marks words that clients also use for something else. */

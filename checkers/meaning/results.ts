@@ -1,6 +1,5 @@
 /** Interprets the results of writes and other changes: refusals, stored values and mere acknowledgments. */
-import { OUTCOME, type OpTable } from '../../src/index.js';
-import { Pairs } from '../../src/internal.js';
+import { OUTCOME, Pairs, type OpTable } from '../../src/internal.js';
 import { censusOf } from '../shared/census.js';
 import { replyOf, type Reply } from './replies.js';
 import { isPair, type Doubt, type Meaning, type Revision } from './revision.js';

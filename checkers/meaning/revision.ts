@@ -1,4 +1,4 @@
-import { OUTCOME, valueOf, type Operation, type OpTable } from '../../src/index.js';
+import { OUTCOME, valueOf, type Operation, type OpTable } from '../../src/internal.js';
 
 /** What an operation amounts to. Whatever is left out stays as it was recorded. */
 export interface Meaning {

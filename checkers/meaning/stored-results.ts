@@ -2,8 +2,7 @@
  * Decides whether the results of writes are the values that were stored, or only acknowledge them as a revision or an
  * offset does. Later reads tell: they see a value that only an argument explains, or one that only a result does.
  */
-import { OUTCOME, type OpTable } from '../../src/index.js';
-import { Pairs } from '../../src/internal.js';
+import { OUTCOME, Pairs, type OpTable } from '../../src/internal.js';
 import { isPair, type Revision } from './revision.js';
 import type { Terms } from './terms.js';
 

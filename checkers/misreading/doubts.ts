@@ -2,7 +2,7 @@
  * The ways to read an invalid history that the user has not ruled out. Each has an option that rules it out. The model
  * is always stated, so another model is never a doubt.
  */
-import type { Operation, OpTable } from '../../src/index.js';
+import type { Operation, OpTable } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { keyGuesses, startGuesses, type Guess } from './guesses.js';
 import { isBlank } from './initial-states.js';

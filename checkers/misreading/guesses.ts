@@ -1,4 +1,4 @@
-import { canonical, type Anomaly, type Operation, type OpTable } from '../../src/index.js';
+import { canonical, type Anomaly, type Operation, type OpTable } from '../../src/internal.js';
 import { initialStates } from './initial-states.js';
 import { hasKey, outermost, renamed, withKeys, type Rewrite } from './rewrites.js';
 

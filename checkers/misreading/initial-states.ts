@@ -1,5 +1,4 @@
-import { canonical, isNumber, type Operation } from '../../src/index.js';
-import { groupBy } from '../../src/internal.js';
+import { canonical, groupBy, isNumber, type Operation } from '../../src/internal.js';
 import { isRead, microOpsOf } from '../linearizable/micro-ops.js';
 
 /** What stores commonly answer for a new key. */

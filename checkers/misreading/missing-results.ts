@@ -1,6 +1,5 @@
 /** Doubts what stands in for the result of a record that has none. */
-import { OUTCOME, type Operation, type OpTable } from '../../src/index.js';
-import { STAND_INS } from '../../src/internal.js';
+import { OUTCOME, STAND_INS, type Operation, type OpTable } from '../../src/internal.js';
 import { withUnknownResult } from '../own-model/missing-results.js';
 import type { Doubt } from './doubts.js';
 

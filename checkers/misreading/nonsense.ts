@@ -1,5 +1,5 @@
 /** Tells a broken system from a history that is about another kind of object. */
-import { canonical, isNumber, type Operation } from '../../src/index.js';
+import { canonical, isNumber, type Operation } from '../../src/internal.js';
 import { EVENTUAL_WRITES } from '../eventual/promise.js';
 import { TERMS } from '../meaning/terms.js';
 import { renamed, type Rewrite } from './rewrites.js';

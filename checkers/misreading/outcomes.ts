@@ -1,6 +1,5 @@
 /** Finds the operations whose recorded outcome is at odds with their error. */
-import { OUTCOME, type OpError, type OpTable } from '../../src/index.js';
-import { errorIn, reportsError } from '../../src/internal.js';
+import { errorIn, OUTCOME, reportsError, type OpError, type OpTable } from '../../src/internal.js';
 import { saysNothingThere } from '../meaning/replies.js';
 import type { Rewrite } from './rewrites.js';
 

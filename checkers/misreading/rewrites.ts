@@ -1,5 +1,4 @@
-import { canonical, type Key, type Op, type Operation } from '../../src/index.js';
-import { keyedPair } from '../../src/internal.js';
+import { canonical, keyedPair, type Key, type Op, type Operation } from '../../src/internal.js';
 
 /** Another way to read the operations of a history. */
 export type Rewrite = (operations: readonly Operation[]) => readonly Operation[];

@@ -1,6 +1,5 @@
 /** Finds the sets of an EDN history that stand where a model needs a list. */
-import { FaultlineError, type OpTable } from '../../src/index.js';
-import { STEPPED, type SetUse } from '../../src/internal.js';
+import { FaultlineError, STEPPED, type OpTable, type SetUse } from '../../src/internal.js';
 
 /** By model, the operations whose value is a list in which the order matters. */
 const ORDERED_VALUES: Readonly<Record<string, readonly string[]>> = {

@@ -1,4 +1,4 @@
-import { FaultlineError, OUTCOME, type OpTable } from '../../src/index.js';
+import { FaultlineError, OUTCOME, type OpTable } from '../../src/internal.js';
 import { isRead } from '../linearizable/micro-ops.js';
 import { showValue } from '../shared/words.js';
 

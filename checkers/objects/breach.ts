@@ -1,6 +1,5 @@
 /** A broken promise on one key, and the words that all such findings share. */
-import { answeredBy, type Operation } from '../../src/index.js';
-import { shapeOf, writtenValue, type ObjectPart } from '../../src/internal.js';
+import { answeredBy, shapeOf, writtenValue, type ObjectPart, type Operation } from '../../src/internal.js';
 
 /** The promise that a read returns the bytes that were written. Every part tests it. */
 export const BYTES = 'bytes';

@@ -1,6 +1,5 @@
 /** Finds the conditional writes that took effect although their condition did not hold. */
-import type { Operation } from '../../src/index.js';
-import { objectPartOf, writtenValue } from '../../src/internal.js';
+import { objectPartOf, writtenValue, type Operation } from '../../src/internal.js';
 import { conditionOf, nodeOf, type Breach } from './breach.js';
 import { althoughOf, type ObjectCalls } from './reads.js';
 import { sightingOf, type Version, type Versions } from './versions.js';

@@ -1,11 +1,12 @@
 /** Says whether a history without a finding has put a promise to the test. */
-import type { History, Operation } from '../../src/index.js';
 import {
   CONDITION_REFUSED,
   objectPartOf,
   RARE_SHAPE_NAMES,
   shapeOf,
   writtenValue,
+  type History,
+  type Operation,
   type OperationList,
 } from '../../src/internal.js';
 import { BYTES, type Promised } from './breach.js';

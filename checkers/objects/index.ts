@@ -1,10 +1,14 @@
-import type { Anomaly, Checker, CheckResult, History, Operation } from '../../src/index.js';
 import {
   groupBy,
   OBJECT_PROMISES,
   objectPartOf,
   plural,
+  type Anomaly,
+  type Checker,
+  type CheckResult,
+  type History,
   type ObjectPart,
+  type Operation,
   type OperationList,
 } from '../../src/internal.js';
 import { eventsOf } from '../shared/words.js';

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { History, type Op } from '../../src/index.js';
-import type { ObjectPart } from '../../src/internal.js';
+import { History, type ObjectPart, type Op } from '../../src/internal.js';
 import { linearizable } from '../linearizable/index.js';
 import { CONTEXT, script } from '../testing/script.js';
 import { objectStore } from './index.js';

@@ -1,6 +1,5 @@
 /** Finds the reads of objects and the listings of folders that break a promise. */
-import type { Operation } from '../../src/index.js';
-import { objectPartOf, writtenValue } from '../../src/internal.js';
+import { objectPartOf, writtenValue, type Operation } from '../../src/internal.js';
 import { BYTES, nodeOf, type Breach } from './breach.js';
 import { sightingOf, Versions, type Sighting } from './versions.js';
 

@@ -3,7 +3,7 @@
  * linearizability: while a write is under way or its outcome is unknown, reads may return either version in any order.
  * Times are the indices of events.
  */
-import type { Operation } from '../../src/index.js';
+import type { Operation } from '../../src/internal.js';
 
 /** A write, a delete, or the absence of the object at the start, which has no operation. */
 export interface Version {

@@ -3,8 +3,7 @@
  * Some values are also ambiguous: a result that is undefined, and a next state that is false, null or a wrapper. If the
  * model seems to mean something else by them, the history is checked again with that meaning, and both must agree.
  */
-import { FaultlineError, isUsageError, type CheckResult } from '../../src/index.js';
-import { OutOfTime } from '../../src/internal.js';
+import { FaultlineError, isUsageError, OutOfTime, type CheckResult } from '../../src/internal.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { builtInName } from '../meaning/index.js';
 import { listOf } from '../shared/words.js';

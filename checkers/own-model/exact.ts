@@ -1,6 +1,13 @@
 /** Keeps a user's model from rounding large integers. */
-import { FaultlineError } from '../../src/index.js';
-import { ExactNumber, isBigintError, isLargeDouble, LargeIntegers, mapLeaves, USE_BIGINT } from '../../src/internal.js';
+import {
+  ExactNumber,
+  FaultlineError,
+  isBigintError,
+  isLargeDouble,
+  LargeIntegers,
+  mapLeaves,
+  USE_BIGINT,
+} from '../../src/internal.js';
 import type { ModelOp } from '../linearizable/model.js';
 import { findIn } from './structure.js';
 

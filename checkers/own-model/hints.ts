@@ -2,7 +2,7 @@
  * Keeps a wrong hint of a user's model from changing a verdict. Each step of the search is compared with the hints. A
  * hint can also keep the search from taking the step that would contradict it, so `step` reviews each verdict.
  */
-import type { CheckResult } from '../../src/index.js';
+import type { CheckResult } from '../../src/internal.js';
 import type { Review } from '../linearizable/judge.js';
 import type { AnyModel, ModelOp } from '../linearizable/model.js';
 import { isSameState } from '../linearizable/state-ids.js';

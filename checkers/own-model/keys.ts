@@ -4,14 +4,16 @@
  */
 import {
   defineModel,
+  hasExactKey,
+  statesIn,
+  until,
   type CheckResult,
   type Key,
   type ModelByAnswers,
   type Op,
   type Operation,
   type OpTable,
-} from '../../src/index.js';
-import { hasExactKey, statesIn, until } from '../../src/internal.js';
+} from '../../src/internal.js';
 import type { CheckOptions } from '../linearizable/judge.js';
 import type { AnyModel, ModelOp } from '../linearizable/model.js';
 import { builtInName } from '../meaning/index.js';

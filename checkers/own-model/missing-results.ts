@@ -1,5 +1,5 @@
 /** Decides what a record without a result means to a user's model. */
-import { OUTCOME, type CheckResult, type Operation, type OpTable } from '../../src/index.js';
+import { OUTCOME, type CheckResult, type Operation, type OpTable } from '../../src/internal.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { isSameState } from '../linearizable/state-ids.js';
 import { builtInName } from '../meaning/index.js';

@@ -1,6 +1,5 @@
 /** Keeps a model that modifies its input from spoiling the states and operations that a search goes back to. */
-import { FaultlineError, notData, type ModelByAnswers } from '../../src/index.js';
-import { copyOf, isSameValue, type Seen } from '../../src/internal.js';
+import { copyOf, FaultlineError, isSameValue, notData, type ModelByAnswers, type Seen } from '../../src/internal.js';
 import type { AnyModel, ModelOp } from '../linearizable/model.js';
 import { structureOf } from './structure.js';
 import { attempt, withStep } from './watch.js';

@@ -1,5 +1,5 @@
 /** Tells whether a `step` that returns false or null means a state, or means that the operation is impossible. */
-import { canonical, isRecord } from '../../src/index.js';
+import { canonical, isRecord } from '../../src/internal.js';
 import type { ModelOp } from '../linearizable/model.js';
 import { listOf } from '../shared/words.js';
 import { attempt, isRefusal, noIn, THROWN, type Loophole, type No, type Watch } from './watch.js';

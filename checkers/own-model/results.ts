@@ -1,5 +1,5 @@
 /** Tells whether an `apply` that gives no result means "any answer is right", or means that nothing was found. */
-import { canonical } from '../../src/index.js';
+import { canonical } from '../../src/internal.js';
 import type { ModelOp } from '../linearizable/model.js';
 import { isSameState } from '../linearizable/state-ids.js';
 import { replyOf } from '../meaning/replies.js';

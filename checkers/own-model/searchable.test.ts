@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random, type ModelOp } from '../../src/index.js';
+import { Random, type ModelOp } from '../../src/internal.js';
 import {
   anyOf,
   checkLinearizable,

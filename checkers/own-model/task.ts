@@ -1,5 +1,5 @@
 /** A check as a value, so that it can be repeated with another model or on a part of its history. */
-import { tableOf, type CheckResult, type Clock, type OpTable } from '../../src/index.js';
+import { tableOf, type CheckResult, type Clock, type OpTable } from '../../src/internal.js';
 import type { CheckOptions, KeyFinding } from '../linearizable/judge.js';
 import type { AnyModel } from '../linearizable/model.js';
 

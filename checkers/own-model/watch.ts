@@ -1,6 +1,5 @@
 /** Observes what a user's model does during a check, and keeps samples with which it can be probed afterward. */
-import type { ModelByAnswers } from '../../src/index.js';
-import { isMarked, statesIn, type Answer, type Seen } from '../../src/internal.js';
+import { isMarked, statesIn, type Answer, type ModelByAnswers, type Seen } from '../../src/internal.js';
 import type { AnyModel, ModelOp } from '../linearizable/model.js';
 import { StateIds } from '../linearizable/state-ids.js';
 

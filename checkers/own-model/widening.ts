@@ -1,5 +1,5 @@
 /** Checks a model with several next states with small sets of them first. See Breadth. */
-import type { CheckResult } from '../../src/index.js';
+import type { CheckResult } from '../../src/internal.js';
 import { invalidParts, type Check, type Task } from './task.js';
 
 /** The share of the memory limit that large sets may take. */

@@ -1,6 +1,5 @@
 /** Notices a `step` that wraps its verdict, as in a list, a set or a generator of next states, or `{ ok, state }`. */
-import { anyOf, isRecord } from '../../src/index.js';
-import { isMarked } from '../../src/internal.js';
+import { anyOf, isMarked, isRecord } from '../../src/internal.js';
 import type { ModelOp } from '../linearizable/model.js';
 import { withNonsense } from './refusals.js';
 import { findIn } from './structure.js';

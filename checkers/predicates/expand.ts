@@ -2,8 +2,7 @@
  * Turns each query into reads of single rows, so that the checker of isolation can judge it. A row is a register, and
  * has at most three states: not yet inserted, inserted, and changed. Its absence from a result is a read too.
  */
-import { OUTCOME, type OpTable } from '../../src/index.js';
-import { doubled, INITIAL } from '../../src/internal.js';
+import { doubled, INITIAL, OUTCOME, type OpTable } from '../../src/internal.js';
 import { MARK, NONE, type Mark, type Queries, type QueriedTransactions } from '../isolation/steps.js';
 import { Rows, type Row, type Write } from './rows.js';
 import { isQuery, matches, type Change, type FoundRow, type Predicate, type Query } from './statements.js';

@@ -1,6 +1,5 @@
 /** Tells what went wrong in a violation, in sentences about queries and rows. */
-import type { AnomalyEdge } from '../../src/index.js';
-import { INITIAL, showCount } from '../../src/internal.js';
+import { INITIAL, showCount, type AnomalyEdge } from '../../src/internal.js';
 import type { Dependency } from '../isolation/decision.js';
 import { reasonOf } from '../isolation/explain-edge.js';
 import { circleOf, type Story } from '../isolation/explain-story.js';

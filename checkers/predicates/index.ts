@@ -1,4 +1,4 @@
-import { pairFaults, type Checker, type CheckResult, type OpTable } from '../../src/index.js';
+import { pairFaults, type Checker, type CheckResult, type OpTable } from '../../src/internal.js';
 import { detailsByGroup } from '../isolation/by-group.js';
 import { levelFor } from '../isolation/default-level.js';
 import { decideIsolation } from '../isolation/decide.js';

@@ -1,6 +1,5 @@
 /** Collects the versions of each row from the statements of all transactions. */
-import { FaultlineError, OUTCOME, type OpTable } from '../../src/index.js';
-import { showCount } from '../../src/internal.js';
+import { FaultlineError, OUTCOME, showCount, type OpTable } from '../../src/internal.js';
 import { showOperation, showValue } from '../shared/words.js';
 import { isQuery, matches, type Change, type Query, type RowId, type Statement } from './statements.js';
 import { transactionsIn } from './transactions.js';

@@ -1,5 +1,4 @@
-import type { AnomalyActor } from '../../src/index.js';
-import { INITIAL } from '../../src/internal.js';
+import { INITIAL, type AnomalyActor } from '../../src/internal.js';
 import type { Scene } from '../isolation/explain-scene.js';
 import { MARK } from '../isolation/steps.js';
 import type { Expansion } from './expand.js';

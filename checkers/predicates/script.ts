@@ -2,8 +2,7 @@
  * Rebuilds a violation as statements that a person can paste into a terminal for each transaction. Its table has only
  * the rows that matter, so with `FOR UPDATE`, a session may wait for a lock that it did not meet in the run.
  */
-import { answeredBy, type AnomalyTurn } from '../../src/index.js';
-import { INITIAL } from '../../src/internal.js';
+import { answeredBy, INITIAL, type AnomalyTurn } from '../../src/internal.js';
 import { MARK } from '../isolation/steps.js';
 import type { Row } from './rows.js';
 import type { QueryScene } from './scene.js';

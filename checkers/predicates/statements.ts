@@ -1,6 +1,13 @@
 /** Reads the steps of a transaction as statements on a table. It accepts faultline's steps and those of Elle. */
-import { canonical, isRecord } from '../../src/index.js';
-import { ACCESS_PATHS, RANGE_STATEMENTS, shorten, type AccessPath, type RangeStatement } from '../../src/internal.js';
+import {
+  ACCESS_PATHS,
+  canonical,
+  isRecord,
+  RANGE_STATEMENTS,
+  shorten,
+  type AccessPath,
+  type RangeStatement,
+} from '../../src/internal.js';
 
 export type RowId = number | string;
 export type FoundRow = readonly [id: RowId, bucket: number];

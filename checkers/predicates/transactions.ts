@@ -1,5 +1,4 @@
-import { FaultlineError, OUTCOME, type OpTable } from '../../src/index.js';
-import { listsOf, type ListBuilder } from '../../src/internal.js';
+import { FaultlineError, listsOf, OUTCOME, type ListBuilder, type OpTable } from '../../src/internal.js';
 import { showOperation } from '../shared/words.js';
 import { BadStep, initialRowsIn, isQuery, statementOf, type Statement } from './statements.js';
 

@@ -2,8 +2,7 @@
  * A broker may store when a message becomes visible. If its clock was ahead at that moment, the message stays hidden
  * for that much longer, and may outlast the final phase.
  */
-import { NS_PER_MS, type OpTable, type RecordedFault } from '../../src/index.js';
-import { phaseStart } from '../../src/internal.js';
+import { NS_PER_MS, phaseStart, type OpTable, type RecordedFault } from '../../src/internal.js';
 import { sceneOf } from '../delivery/scene.js';
 
 interface ClockSetting {

@@ -1,5 +1,5 @@
 /** Lets the linearizable models of queues judge the histories of brokers, which end with a drain. */
-import { OUTCOME, tableOf, type CheckResult, type Operation, type OpTable } from '../../src/index.js';
+import { OUTCOME, tableOf, type CheckResult, type Operation, type OpTable } from '../../src/internal.js';
 import { inTime, type Limits } from '../shared/budget.js';
 import { drainsInBatches } from './index.js';
 import { Findings } from './findings.js';

@@ -1,6 +1,5 @@
 /** What became of the messages of one queue, whatever was promised. */
-import { OUTCOME, type OpTable } from '../../src/index.js';
-import { lastAuditEnd } from '../../src/internal.js';
+import { lastAuditEnd, OUTCOME, type OpTable } from '../../src/internal.js';
 import { underEarlyClock } from './early-clocks.js';
 import { drained, NONE, type Messages, type QueueLog } from './messages.js';
 

@@ -1,6 +1,15 @@
 /** Puts what became of messages into words. */
-import { answeredBy, canonical, type Operation, type OpTable, type RecordedFault } from '../../src/index.js';
-import { plural, showCount, showTime, stepKey } from '../../src/internal.js';
+import {
+  answeredBy,
+  canonical,
+  plural,
+  showCount,
+  showTime,
+  stepKey,
+  type Operation,
+  type OpTable,
+  type RecordedFault,
+} from '../../src/internal.js';
 import type { Overtaking } from '../delivery/order.js';
 import {
   answerTo,

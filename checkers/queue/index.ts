@@ -1,13 +1,13 @@
 import {
   canonical,
   FaultlineError,
+  isRunnerNote,
   type Anomaly,
   type CheckContext,
   type Checker,
   type CheckResult,
   type OpTable,
-} from '../../src/index.js';
-import { isRunnerNote } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { parseDelivery, type Delivery } from '../delivery/promises.js';
 import { explainedInTime } from '../shared/budget.js';
 import { Findings } from './findings.js';

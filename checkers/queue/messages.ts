@@ -1,4 +1,4 @@
-import { FaultlineError, OUTCOME, type OpTable } from '../../src/index.js';
+import { FaultlineError, OUTCOME, type OpTable } from '../../src/internal.js';
 
 /** An event index after all others. */
 export const NEVER = 2 ** 31 - 1;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, type CheckResult } from '../../src/index.js';
+import { History, type CheckResult } from '../../src/internal.js';
 import { CONTEXT, script } from '../testing/script.js';
 import { queue } from './index.js';
 

@@ -1,4 +1,4 @@
-import type { OpTable } from '../../src/index.js';
+import type { OpTable } from '../../src/internal.js';
 import { overtakings, type Arrivals, type Overtaking } from '../delivery/order.js';
 import type { Order } from '../delivery/promises.js';
 import { isUnexpected } from './fates.js';

@@ -1,5 +1,5 @@
 /** Collects everything that the verdict on a queue rests on. */
-import type { OpTable } from '../../src/index.js';
+import type { OpTable } from '../../src/internal.js';
 import type { Overtaking } from '../delivery/order.js';
 import type { Delivery } from '../delivery/promises.js';
 import { clockOf } from '../delivery/scene.js';

@@ -1,6 +1,5 @@
 /** Sums up the review of a queue: what breaks the promise, what it allows, and what remains in doubt. */
-import type { CheckResult } from '../../src/index.js';
-import { plural, showCount } from '../../src/internal.js';
+import { plural, showCount, type CheckResult } from '../../src/internal.js';
 import { delayFigures } from '../delivery/scene.js';
 import { tooLittleEvidence, type StatedReason } from '../shared/reasons.js';
 import { NONE, type Messages } from './messages.js';

@@ -1,5 +1,4 @@
-import { faultsOf, type History, type Operation } from '../../src/index.js';
-import { plural, showCount } from '../../src/internal.js';
+import { faultsOf, plural, showCount, type History, type Operation } from '../../src/internal.js';
 import { finalPhaseOf } from './final-phase.js';
 
 /** Contention aborts many transactions, but not so many that a share below this is left. */

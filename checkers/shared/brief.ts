@@ -1,6 +1,15 @@
 /** Builds the one-sentence form of a finding. */
-import { answeredBy, canonical, type Anomaly, type Key, type Operation } from '../../src/index.js';
-import { capitalized, asAnswered, callParts, shorten } from '../../src/internal.js';
+import {
+  answeredBy,
+  asAnswered,
+  callParts,
+  canonical,
+  capitalized,
+  shorten,
+  type Anomaly,
+  type Key,
+  type Operation,
+} from '../../src/internal.js';
 
 const MAX_LENGTH = 120;
 /** The maximum length of one name or value, even if the sentence has room for more. */

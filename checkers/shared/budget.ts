@@ -1,6 +1,18 @@
 import { getHeapStatistics } from 'node:v8';
-import { NS_PER_MS, realClock, type Anomaly, type CheckResult, type Clock } from '../../src/index.js';
-import { beforeDeadline, deadlineIn, ifLate, ifTimeAllows, msLeft, until, type Deadline } from '../../src/internal.js';
+import {
+  beforeDeadline,
+  deadlineIn,
+  ifLate,
+  ifTimeAllows,
+  msLeft,
+  NS_PER_MS,
+  realClock,
+  until,
+  type Anomaly,
+  type CheckResult,
+  type Clock,
+  type Deadline,
+} from '../../src/internal.js';
 
 /** The limits of a check, or of one of its stages. */
 export interface Limits {

@@ -1,4 +1,4 @@
-import { OUTCOME, type OpTable } from '../../src/index.js';
+import { OUTCOME, type OpTable } from '../../src/internal.js';
 
 /** How the operations of one name ended. */
 export interface Census {

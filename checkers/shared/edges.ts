@@ -1,5 +1,5 @@
 /** Builds the edges of findings. */
-import type { AnomalyEdge, Operation } from '../../src/index.js';
+import type { AnomalyEdge, Operation } from '../../src/internal.js';
 import { showValue } from './words.js';
 
 /** Says that one operation must precede another. `reason` gets their names, such as `#12`. */

@@ -1,5 +1,11 @@
-import { NS_PER_MS, OUTCOME, type History, type Operation } from '../../src/index.js';
-import { commonestErrorOf, type OperationList } from '../../src/internal.js';
+import {
+  commonestErrorOf,
+  NS_PER_MS,
+  OUTCOME,
+  type History,
+  type Operation,
+  type OperationList,
+} from '../../src/internal.js';
 import { quantiles } from './quantiles.js';
 import { isOkAt } from './rows.js';
 

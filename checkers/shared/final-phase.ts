@@ -1,5 +1,13 @@
-import { NS_PER_MS, type Anomaly, type History, type Operation } from '../../src/index.js';
-import { firstPosition, phaseStart, showMs, type OperationList } from '../../src/internal.js';
+import {
+  firstPosition,
+  NS_PER_MS,
+  phaseStart,
+  showMs,
+  type Anomaly,
+  type History,
+  type Operation,
+  type OperationList,
+} from '../../src/internal.js';
 import { tooLittleEvidence, type StatedReason } from './reasons.js';
 
 export const WAIT_LONGER = 'If the nodes may take longer to catch up, raise --liveness-bound.';

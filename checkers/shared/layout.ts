@@ -1,5 +1,13 @@
-import { changesData, type CheckContext, type History, type Tier } from '../../src/index.js';
-import { groupDataNote, groupsNote, tierOf, tiersBeside } from '../../src/internal.js';
+import {
+  changesData,
+  groupDataNote,
+  groupsNote,
+  tierOf,
+  tiersBeside,
+  type CheckContext,
+  type History,
+  type Tier,
+} from '../../src/internal.js';
 
 /** The nodes of a run, and how they are divided. */
 export interface Layout {

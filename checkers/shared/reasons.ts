@@ -1,4 +1,4 @@
-import type { UnknownReason } from '../../src/index.js';
+import type { UnknownReason } from '../../src/internal.js';
 
 /** A reason for an unknown verdict whose message can serve as the summary of the result. */
 export type StatedReason = UnknownReason & { readonly message: string };

@@ -1,6 +1,13 @@
 /** What the columns of a run's table say about a row. Asking them is many times faster than building its operation. */
-import { isRefusal, OUTCOME, type Key, type OpError, type OpTable, type TimedTable } from '../../src/index.js';
-import { ABANDONED } from '../../src/internal.js';
+import {
+  ABANDONED,
+  isRefusal,
+  OUTCOME,
+  type Key,
+  type OpError,
+  type OpTable,
+  type TimedTable,
+} from '../../src/internal.js';
 
 export function nameAt({ names, f }: OpTable, row: number): string {
   return names[f[row] as number] as string;

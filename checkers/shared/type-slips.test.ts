@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, type Op } from '../../src/index.js';
+import { History, type Op } from '../../src/internal.js';
 import { checkerOf, consistency, judge } from '../index.js';
 import { checkLinearizable } from '../library.js';
 import { CONTEXT, script } from '../testing/script.js';

@@ -1,4 +1,4 @@
-import { canonical, isNumber, OUTCOME, parseJson, valueOf, type OpTable } from '../../src/index.js';
+import { canonical, isNumber, OUTCOME, parseJson, valueOf, type OpTable } from '../../src/internal.js';
 import { brief, type Finding } from './brief.js';
 import { countBelow } from './sorted.js';
 import { showValue } from './words.js';

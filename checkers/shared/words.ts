@@ -1,5 +1,13 @@
-import { answeredBy, canonical, type Operation } from '../../src/index.js';
-import { andList, asAnswered, callText, groupNoun, needsNoNoun } from '../../src/internal.js';
+import {
+  andList,
+  answeredBy,
+  asAnswered,
+  callText,
+  canonical,
+  groupNoun,
+  needsNoNoun,
+  type Operation,
+} from '../../src/internal.js';
 
 /** The maximum length of a value and of a call in a message, in characters. */
 const VALUE_LENGTH = 60;

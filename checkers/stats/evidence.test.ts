@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, tableOf, type Op } from '../../src/index.js';
+import { History, tableOf, type Op } from '../../src/internal.js';
 import { append, checkerOf, coverage, judge, linearizable, models, stats } from '../index.js';
 import { CONTEXT, history, script } from '../testing/script.js';
 import { isAnswered } from '../../src/history/answered.js';

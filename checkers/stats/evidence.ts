@@ -1,5 +1,4 @@
-import { isAnswered, OUTCOME, type Operation, type OpTable, type SequentialModel } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { isAnswered, OUTCOME, plural, type Operation, type OpTable, type SequentialModel } from '../../src/internal.js';
 import { ignoredResults, resultsOf } from '../linearizable/object-history.js';
 import { builtInName, likelyTable } from '../meaning/index.js';
 import { reasonOf, type Operations } from '../shared/figures.js';

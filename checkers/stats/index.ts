@@ -1,7 +1,17 @@
 import {
   changesData,
+  DELETE_KEY,
   faultsOf,
+  inForce,
+  isAdminEvent,
+  isQueryStep,
+  isRunnerNote,
+  isTransaction,
   OUTCOME,
+  plural,
+  rangeStepsOf,
+  showCount,
+  stepsOf,
   type Anomaly,
   type CheckContext,
   type Checker,
@@ -9,20 +19,8 @@ import {
   type History,
   type Op,
   type Operation,
-  type UnknownReason,
-} from '../../src/index.js';
-import {
-  DELETE_KEY,
-  inForce,
-  isAdminEvent,
-  isQueryStep,
-  isRunnerNote,
-  isTransaction,
-  plural,
-  rangeStepsOf,
-  showCount,
-  stepsOf,
   type OperationList,
+  type UnknownReason,
 } from '../../src/internal.js';
 import { fewCommits } from '../shared/aborts.js';
 import { shorten } from '../shared/brief.js';

@@ -7,7 +7,7 @@ import {
   type Operation,
   type OpTable,
   type ReadOnlyOperations,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { isTransactionModel } from '../linearizable/models/index.js';
 import { isSameState } from '../linearizable/state-ids.js';

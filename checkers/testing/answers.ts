@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import type { Op } from '../../src/index.js';
+import type { Op } from '../../src/internal.js';
 import type { AnyModel } from '../linearizable/model.js';
 
 /** One answer in this many is changed. */

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { History, type Op, type Operation } from '../../src/index.js';
+import { History, type Op, type Operation } from '../../src/internal.js';
 
 /** An operation of a generated history, before its events are put in order. */
 export interface Draft {

@@ -1,4 +1,4 @@
-import type { Operation } from '../../src/index.js';
+import type { Operation } from '../../src/internal.js';
 import type { ModelOp, Model, AnyModel } from '../linearizable/model.js';
 import { modelOp, PENDING, type ObjectHistory } from '../linearizable/object-history.js';
 

@@ -1,4 +1,4 @@
-import { tableOf } from '../../src/index.js';
+import { tableOf } from '../../src/internal.js';
 import type { Model } from '../linearizable/model.js';
 import {
   modelOp,

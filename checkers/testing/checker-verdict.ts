@@ -1,4 +1,4 @@
-import type { Verdict } from '../../src/index.js';
+import type { Verdict } from '../../src/internal.js';
 import type { Result } from '../library.js';
 
 /** The verdict before the evidence was weighed, for comparisons with brute force on tiny histories. */

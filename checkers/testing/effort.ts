@@ -1,6 +1,6 @@
 /** Measures work without a clock. A test file that counts calls needs the tag `own-process`. */
 import { Session } from 'node:inspector/promises';
-import { History } from '../../src/index.js';
+import { History } from '../../src/internal.js';
 
 /** Has the engine count the calls of every function, including the callbacks of `find` and `some`. */
 export class CallCounter {

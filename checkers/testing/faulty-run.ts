@@ -1,5 +1,5 @@
 /** Runs of any length in which faults, changes of leader and keys all grow with the length. Times are in seconds. */
-import type { History, Op } from '../../src/index.js';
+import type { History, Op } from '../../src/internal.js';
 import type { Event } from './run-events.js';
 import { cut, fault, historyOf, leads, note } from './tiered-runs.js';
 

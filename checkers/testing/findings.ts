@@ -1,4 +1,4 @@
-import { History, type Anomaly, type Op } from '../../src/index.js';
+import { History, type Anomaly, type Op } from '../../src/internal.js';
 import { LEVELS } from '../consistency/index.js';
 import { checkerOf } from '../index.js';
 import { unlessMistyped } from '../linearizable/validate.js';

@@ -1,4 +1,4 @@
-import { Random, type Op } from '../../src/index.js';
+import { Random, type Op } from '../../src/internal.js';
 
 /** A simulated service, which generates requests and answers them. */
 export interface Service<S> {

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import type { Op } from '../../src/index.js';
+import type { Op } from '../../src/internal.js';
 import { historyOf, type Machine } from './arbitrary.js';
 
 type Call = { readonly f: string; readonly value: unknown };

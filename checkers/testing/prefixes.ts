@@ -1,4 +1,4 @@
-import type { Op } from '../../src/index.js';
+import type { Op } from '../../src/internal.js';
 import { checkOperations } from '../linearizable/index.js';
 import { operationsOf } from './arbitrary.js';
 

@@ -1,5 +1,5 @@
 /** Building blocks for histories of whole runs: client operations, phases and faults. */
-import type { CheckContext, History, Op } from '../../src/index.js';
+import type { CheckContext, History, Op } from '../../src/internal.js';
 import { CONTEXT, history } from './script.js';
 
 export type Event = Omit<Op, 'index'>;

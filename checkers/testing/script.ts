@@ -1,4 +1,4 @@
-import { History, parseJson, type CheckContext, type Op } from '../../src/index.js';
+import { History, parseJson, type CheckContext, type Op } from '../../src/internal.js';
 
 /**
  * Events from lines `process f json` (an invocation) or `process ok|fail|info json`; the time of event i is i

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { operationsOf, type Draft, type Machine } from './arbitrary.js';
-import { tableOf, type Op } from '../../src/index.js';
+import { tableOf, type Op } from '../../src/internal.js';
 import { objectsOf, type ObjectHistory } from '../linearizable/object-history.js';
 
 /** Stacks with unique elements. `pops` is the ratio of pops to pushes. */

@@ -1,6 +1,6 @@
 /** Building blocks for histories of systems with tiers and groups. Times are in seconds. */
-import { TRAITS_OF_OLD_RUNS } from '../../src/history/harm.js';
-import type { CheckContext, History, Op, Tier } from '../../src/index.js';
+import { USUAL_TRAITS } from '../../src/history/harm.js';
+import type { CheckContext, History, Op, Tier } from '../../src/internal.js';
 import type { Event } from './run-events.js';
 import { CONTEXT, history } from './script.js';
 
@@ -67,7 +67,7 @@ export function contextOf({ ops }: History, layout: number | readonly Tier[]): C
     tiers,
     withoutData: tiers?.flatMap(({ nodes, hasClients }) => (hasClients ? [] : nodes)) ?? [],
     nemeses: [...nemeses],
-    nemesisTraits: TRAITS_OF_OLD_RUNS,
+    nemesisTraits: USUAL_TRAITS,
     timing: { failover: true, namesLeader: true, quietMs: 10_000, adaptsBound: true },
   };
 }

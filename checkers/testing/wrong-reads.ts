@@ -1,4 +1,4 @@
-import { Random, type Op } from '../../src/index.js';
+import { Random, type Op } from '../../src/internal.js';
 import { longRun, registerService, type LongRun } from './long-run.js';
 
 /**

@@ -2,12 +2,12 @@ import { lookup } from 'node:dns/promises';
 import {
   defineCluster,
   FaultlineError,
+  REMOTE_NODES,
   whyUnreachable,
   type Endpoint,
   type Instance,
   type Node,
-} from '../../src/index.js';
-import { REMOTE_NODES } from '../../src/internal.js';
+} from '../../src/internal.js';
 
 const NO_POWER = {
   ok: false,

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf, waitUntil, type Clock, type Disk, type DiskFault } from '../../src/index.js';
+import { FaultlineError, messageOf, waitUntil, type Clock, type Disk, type DiskFault } from '../../src/internal.js';
 import { remoteFiles } from '../shared/disks/remote-files.js';
 import { delaying, effectIn, FAILING, straceArguments, type Tampering } from '../shared/disks/sync-trace.js';
 import { fullDiskEffect } from '../shared/disks/volume.js';

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf, type CleanOptions, type Leftover } from '../../src/index.js';
+import { FaultlineError, messageOf, type CleanOptions, type Leftover } from '../../src/internal.js';
 import { ignoringGone, reasonOf, removeContainer, withDeadline } from './deadline.js';
 import { controllerLives, LABEL } from './labels.js';
 

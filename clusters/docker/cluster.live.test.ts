@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Random, realClock, type Cluster, type Node } from '../../src/index.js';
+import { Random, realClock, type Cluster, type Node } from '../../src/internal.js';
 import { everythingLabelled } from './clean.js';
 import { connectEngine, type Engine } from './engine/connect.js';
 import { dockerProvider } from './index.js';

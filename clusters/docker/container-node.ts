@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import type Docker from 'dockerode';
 import {
   FaultlineError,
+  hide,
+  instanceOf,
   messageOf,
   type CommandChanges,
   type Disk,
@@ -11,8 +13,7 @@ import {
   type Instance,
   type LiveInstance,
   type Node,
-} from '../../src/index.js';
-import { hide, instanceOf } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { withDeadline } from './deadline.js';
 import { EngineNode, type EngineNodeSpec } from './engine-node.js';
 import { helperIdentity } from './labels.js';

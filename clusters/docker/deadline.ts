@@ -1,6 +1,5 @@
 import type Docker from 'dockerode';
-import { FaultlineError } from '../../src/index.js';
-import { timeoutHint } from '../../src/internal.js';
+import { FaultlineError, timeoutHint } from '../../src/internal.js';
 import { orTimeout } from '../shared/async.js';
 
 /** The timeout for engine requests, which usually take a tenth of a second. */

@@ -3,6 +3,7 @@ import type Docker from 'dockerode';
 import {
   FaultlineError,
   messageOf,
+  type ChildWatchRequest,
   type Clock,
   type ClockSetting,
   type Disk,
@@ -11,8 +12,7 @@ import {
   type ProgramState,
   type UnexpectedExit,
   type WriteCache,
-} from '../../src/index.js';
-import type { ChildWatchRequest } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { Turns } from '../shared/async.js';
 import { faketimeText } from '../shared/clocks/faketime.js';
 import { SteppedClock } from '../shared/clocks/stepped-clock.js';

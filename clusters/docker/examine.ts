@@ -1,4 +1,3 @@
-import { CLIENT_LINKS } from '../../src/internal.js';
 import {
   FaultlineError,
   type ClusterCapability,
@@ -7,7 +6,7 @@ import {
   type HostReport,
   type Pull,
   type Support,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { connectEngine, type Engine, type EngineFacts } from './engine/connect.js';
 import { ensureImage, findImage } from './image/ensure.js';
 import { clockSupportOn } from '../shared/clocks/faketime.js';
@@ -120,7 +119,7 @@ export function withoutImage(engine: Engine): HostReport {
     'link-loss',
     'link-duplicate',
     'link-reorder',
-    CLIENT_LINKS,
+    'client-links',
     'clock',
     'slow-disk',
     'power-loss',

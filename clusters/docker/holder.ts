@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf, type WriteCache } from '../../src/index.js';
+import { FaultlineError, messageOf, type WriteCache } from '../../src/internal.js';
 import { AGENT_REQUESTS, type AgentClient } from '../shared/helpers/agent-requests.js';
 import { connectHelper } from '../shared/helpers/helper-client.js';
 import type { AgentTap } from '../shared/tap/agent-tap.js';

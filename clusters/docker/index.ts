@@ -3,8 +3,7 @@ import { abandonedOn, restoreAbandoned } from './attach/restore.js';
 import { cleanEngine, leftoversOn } from './clean.js';
 import { examineDocker } from './examine.js';
 import { provisionDocker } from './provision.js';
-import { defineCluster, FaultlineError, type ClusterProvider } from '../../src/index.js';
-import { OWN_NODES } from '../../src/internal.js';
+import { defineCluster, FaultlineError, OWN_NODES, type ClusterProvider } from '../../src/internal.js';
 
 /** What all providers of containers on a Docker engine have in common. */
 export const ON_ENGINE: Pick<ClusterProvider, 'containers' | 'powerLayer' | 'leftovers' | 'clean'> = {

@@ -4,14 +4,14 @@ import { fileURLToPath } from 'node:url';
 import type Docker from 'dockerode';
 import {
   FaultlineError,
+  learnSecretsOfProgram,
   type ClockSetting,
   type Disk,
   type Endpoint,
   type ExecResult,
   type Node,
   type ProgramSpec,
-} from '../../src/index.js';
-import { learnSecretsOfProgram } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { GATE_AT, throughGate } from '../shared/power/boot-gate.js';
 import { Uploads } from '../shared/disks/uploads.js';
 import { noPort } from '../shared/programs/node-errors.js';

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type Docker from 'dockerode';
-import { FaultlineError, type Support } from '../../src/index.js';
-import { stretched, TIMEOUT_FACTOR_VARIABLE, timeoutFactor } from '../../src/internal.js';
+import { FaultlineError, stretched, TIMEOUT_FACTOR_VARIABLE, timeoutFactor, type Support } from '../../src/internal.js';
 import { helperIdentity } from './labels.js';
 import { packetSupport, remedyOf, type LinkMeans } from '../shared/links/means.js';
 import { runOnce } from './program/exec.js';

@@ -8,7 +8,7 @@ import {
   type ClusterParts,
   type Endpoint,
   type ProvisionRequest,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { allOf } from '../shared/async.js';
 import { faketimeEnvironment } from '../shared/clocks/faketime.js';
 import { FIRST_PORT, numberPorts } from '../shared/ports.js';

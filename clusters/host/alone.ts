@@ -1,5 +1,5 @@
 /** `--start` without a copy. The application is the only node, and uses the databases that `mayReach` lists. */
-import type { ClusterContext, ClusterParts, Deployment, Layout, ProvisionRequest } from '../../src/index.js';
+import type { ClusterContext, ClusterParts, Deployment, Layout, ProvisionRequest } from '../../src/internal.js';
 import { capabilitiesOf } from './capabilities.js';
 import { placeholdersIn } from './environment.js';
 import { Fence, isEnforced, permissionsOf } from './fence/fence.js';

@@ -1,4 +1,4 @@
-import type { ClusterCapability, HostReport, Instance, Support } from '../../src/index.js';
+import type { ClusterCapability, HostReport, Instance, Support } from '../../src/internal.js';
 import { processCapabilities, relayCapabilities } from '../local/examine.js';
 
 type Capabilities = HostReport['capabilities'];

@@ -1,6 +1,5 @@
 /** Makes sure that the application uses the copy. If it does not, the tests would write to some other place. */
-import type { CopyCheck } from '../../src/index.js';
-import { andList } from '../../src/internal.js';
+import { andList, type CopyCheck } from '../../src/internal.js';
 import type { LocalNet } from '../local/relay/net.js';
 import { howToRedirect, type Door } from './doors.js';
 import type { Fence } from './fence/fence.js';

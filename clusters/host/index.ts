@@ -2,8 +2,7 @@
  * `--start` runs an application on this machine, as the first node of `--at` (alone.ts) or of `--compose`
  * (with-copy.ts). See docs/guide/applications.md.
  */
-import { defineCluster, type ClusterProvider, type Deployment } from '../../src/index.js';
-import { ownershipOf } from '../../src/internal.js';
+import { defineCluster, OWN_NODES, type ClusterProvider, type Deployment } from '../../src/internal.js';
 import { loadProject } from '../docker/compose/choose/source.js';
 import { layoutAlone, provisionAlone } from './alone.js';
 import { capabilitiesOf } from './capabilities.js';
@@ -17,7 +16,7 @@ export function withStart(plain: ClusterProvider): ClusterProvider {
   return {
     ...plain,
     ownership: (deployment) => {
-      const ownership = ownershipOf({ provider: plain.name, ownership: plain.ownership?.(deployment) });
+      const ownership = plain.ownership?.(deployment) ?? OWN_NODES;
       // The application is faultline's to stop, but it keeps its data wherever it would without `--start`.
       return deployment?.start === undefined ? ownership : { ...ownership, processes: 'ours' };
     },

@@ -1,23 +1,21 @@
 /** Runs the commands that prepare the application, starts it, and waits until it answers. */
 import { request as httpRequest } from 'node:http';
 import {
+  andList,
+  formatDuration,
+  hide,
+  hintForEmptyCopy,
+  loggedError,
   NS_PER_MS,
+  quoteOfOutput,
+  quoteOfServer,
+  stretched,
   whyUnreachable,
   within,
   type Endpoint,
   type FaultlineError,
   type ProgramEnd,
   type ProvisionRequest,
-} from '../../src/index.js';
-import {
-  andList,
-  formatDuration,
-  hide,
-  hintForEmptyCopy,
-  loggedError,
-  quoteOfOutput,
-  quoteOfServer,
-  stretched,
 } from '../../src/internal.js';
 import { readLogEnd } from '../shared/programs/log-end.js';
 import { APP, type HostNode } from './node.js';

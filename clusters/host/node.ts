@@ -1,14 +1,15 @@
 import { join } from 'node:path';
 import {
   FaultlineError,
+  SPARED,
+  type Argv,
   type ClusterContext,
   type Endpoint,
   type Instance,
   type LiveInstance,
   type NodeSignal,
   type ProvisionRequest,
-} from '../../src/index.js';
-import { SPARED, type Argv } from '../../src/internal.js';
+} from '../../src/internal.js';
 import type { Connection } from '../local/relay/connections.js';
 import { LOOPBACK } from '../local/relay/net.js';
 import { noteResource, selfName } from '../shared/programs/ledger.js';

@@ -1,8 +1,18 @@
 /** Decides how the application is started, and where it should answer. Nothing here starts it. */
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { whyUnreachable, type Deployment, type Endpoint, type Instance } from '../../src/index.js';
-import { hide, isLocalHost, knownSecrets, learnSecretsOfCommands, PATIENCE_MS, type Argv } from '../../src/internal.js';
+import {
+  hide,
+  isLocalHost,
+  knownSecrets,
+  learnSecretsOfCommands,
+  PATIENCE_MS,
+  whyUnreachable,
+  type Argv,
+  type Deployment,
+  type Endpoint,
+  type Instance,
+} from '../../src/internal.js';
 import { endpointOf } from '../at/index.js';
 import { LOOPBACK } from '../local/relay/net.js';
 import type { Fence } from './fence/fence.js';

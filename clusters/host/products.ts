@@ -1,5 +1,5 @@
 /** How applications name the common databases. */
-import type { Protocol } from '../../src/index.js';
+import type { Protocol } from '../../src/internal.js';
 import type { Variables } from './variables.js';
 
 export interface Product {

@@ -1,6 +1,5 @@
 /** Finds the addresses in a setting, and replaces them. */
-import { isLocalHost } from '../../src/internal.js';
-import type { Endpoint } from '../../src/index.js';
+import { isLocalHost, type Endpoint } from '../../src/internal.js';
 import { LOOPBACK } from '../local/relay/net.js';
 import { DATABASE_KEYWORD } from './database-settings.js';
 import type { Door } from './doors.js';

@@ -1,7 +1,7 @@
 /** The TCP sockets of the application's processes. Only Linux shows them. */
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
-import type { Endpoint } from '../../src/index.js';
+import type { Endpoint } from '../../src/internal.js';
 import {
   connectionsIn,
   readTable,

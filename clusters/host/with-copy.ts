@@ -3,6 +3,8 @@
  * also carries the faults of their link.
  */
 import {
+  andList,
+  knownSecrets,
   type ClusterContext,
   type ClusterParts,
   type Deployment,
@@ -11,8 +13,7 @@ import {
   type Layout,
   type ProvisionRequest,
   type ServiceCommand,
-} from '../../src/index.js';
-import { andList, knownSecrets } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { loadProject } from '../docker/compose/choose/source.js';
 import { composeProvider } from '../docker/compose/index.js';
 import { provisionCopy } from '../docker/compose/start/provision.js';

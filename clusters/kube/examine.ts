@@ -1,7 +1,14 @@
 /** Finds out which faults the permissions, the namespace's policy and the pods allow. It changes nothing. */
 import { isIPv4 } from 'node:net';
-import type { Capability, ClusterCapability, Deployment, HostFact, HostReport, Support } from '../../src/index.js';
-import { andList } from '../../src/internal.js';
+import {
+  andList,
+  type Capability,
+  type ClusterCapability,
+  type Deployment,
+  type HostFact,
+  type HostReport,
+  type Support,
+} from '../../src/internal.js';
 import { stoppable } from '../shared/choose/tmpfs.js';
 import { linkCapabilities, type LinkMeans } from '../shared/links/means.js';
 import { addContainer, asRoot, asUser, helperContainer, NOBODY } from './helper/containers.js';

@@ -1,4 +1,4 @@
-import { FaultlineError, type Disk } from '../../src/index.js';
+import { FaultlineError, type Disk } from '../../src/internal.js';
 
 function refuse(): never {
   throw new FaultlineError('unsupported', 'with --kube, faultline neither sets up the nodes nor touches their files', {

@@ -1,5 +1,11 @@
-import { defineCluster, type Deployment, type Layout } from '../../src/index.js';
-import { andList, BORROWED_NODES, instanceOf } from '../../src/internal.js';
+import {
+  andList,
+  BORROWED_NODES,
+  defineCluster,
+  instanceOf,
+  type Deployment,
+  type Layout,
+} from '../../src/internal.js';
 import { sparingLines, survey, withSparing } from './examine.js';
 import { refuseLocked } from './lock.js';
 import { provisionPods } from './provision.js';

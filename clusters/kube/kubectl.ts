@@ -1,8 +1,7 @@
 /** Talks to the API server through the user's own kubectl, which knows how to log in. */
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { FaultlineError, type ExecResult } from '../../src/index.js';
-import { ownCall, spawn, stretched } from '../../src/internal.js';
+import { FaultlineError, ownCall, spawn, stretched, type ExecResult } from '../../src/internal.js';
 import type { List, Pod } from './objects.js';
 
 const CALL_MS = 30_000;

@@ -1,5 +1,5 @@
 /** A Lease for each StatefulSet or other controller keeps two runs from harming the same pods. */
-import { FaultlineError, realClock, type ClusterContext } from '../../src/index.js';
+import { FaultlineError, realClock, type ClusterContext } from '../../src/internal.js';
 import { OUR_LABEL } from './helper/containers.js';
 import { isRefused, refusal, type Kubectl } from './kubectl.js';
 import type { List, Metadata } from './objects.js';

@@ -1,6 +1,5 @@
 import { appendFileSync } from 'node:fs';
-import { realClock } from '../../src/index.js';
-import { forEachLine, hide, lastOutput } from '../../src/internal.js';
+import { forEachLine, hide, lastOutput, realClock } from '../../src/internal.js';
 import { endsWithin } from '../shared/async.js';
 import type { Kubectl } from './kubectl.js';
 

@@ -1,6 +1,5 @@
 /** Ephemeral containers have no memory of their own. They share their pod's limit with its program. */
-import { FaultlineError, realClock } from '../../src/index.js';
-import { MEBIBYTE } from '../../src/internal.js';
+import { FaultlineError, MEBIBYTE, realClock } from '../../src/internal.js';
 import type { Kubectl } from './kubectl.js';
 import type { Container, Pod } from './objects.js';
 

@@ -1,5 +1,10 @@
-import { FaultlineError, type AppliedFaults, type ClusterContext, type LinkFault } from '../../src/index.js';
-import type { ProvisionRequest } from '../../src/index.js';
+import {
+  FaultlineError,
+  type AppliedFaults,
+  type ClusterContext,
+  type LinkFault,
+  type ProvisionRequest,
+} from '../../src/internal.js';
 import { allOf, Turns } from '../shared/async.js';
 import { AGENT_REQUESTS, type PacketTrial, type Peer } from '../shared/helpers/agent-requests.js';
 import { connectHelper } from '../shared/helpers/helper-client.js';

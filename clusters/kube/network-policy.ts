@@ -2,8 +2,7 @@
  * Writes the NetworkPolicy that lets faultline's probes pass. The first policy that selects a pod blocks everything
  * that it does not name, so a new one must select only the pods and directions that an existing one does.
  */
-import { FaultlineError, type LinkName, type Net } from '../../src/index.js';
-import { andList } from '../../src/internal.js';
+import { andList, FaultlineError, type LinkName, type Net } from '../../src/internal.js';
 import { PROBE_PORT } from '../shared/helpers/agent-requests.js';
 import type { Metadata, Pod } from './objects.js';
 import type { Selection } from './selection.js';

@@ -1,16 +1,26 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { FaultlineError, NS_PER_MS, type Capability } from '../../src/index.js';
-import type {
-  ClockSetting,
-  ClusterContext,
-  ClusterParts,
-  Endpoint,
-  ExecResult,
-  LiveInstance,
-} from '../../src/index.js';
-import type { Node, NodeSignal, ProgramEnd, ProgramState, ProvisionRequest } from '../../src/index.js';
-import { formatDuration, hide, instanceOf, SPARED, type ChildWatchRequest } from '../../src/internal.js';
+import {
+  FaultlineError,
+  formatDuration,
+  hide,
+  instanceOf,
+  NS_PER_MS,
+  SPARED,
+  type Capability,
+  type ChildWatchRequest,
+  type ClockSetting,
+  type ClusterContext,
+  type ClusterParts,
+  type Endpoint,
+  type ExecResult,
+  type LiveInstance,
+  type Node,
+  type NodeSignal,
+  type ProgramEnd,
+  type ProgramState,
+  type ProvisionRequest,
+} from '../../src/internal.js';
 import { Turns } from '../shared/async.js';
 import { SteppedClock } from '../shared/clocks/stepped-clock.js';
 import { ChildWatch } from '../shared/programs/child-watch.js';

@@ -1,5 +1,5 @@
 /** The controller's end of the helper that pauses and kills a container's program, and sets its clock. */
-import { FaultlineError } from '../../src/index.js';
+import { FaultlineError } from '../../src/internal.js';
 import { connectHelper, type HelperClient } from '../shared/helpers/helper-client.js';
 import { TRACER_ACCESS } from './examine.js';
 import { asUser, NOBODY, type Helpers } from './helper/containers.js';

@@ -1,5 +1,12 @@
-import type { Capability, ClusterContext, ClusterParts, Endpoint, ProvisionRequest } from '../../src/index.js';
-import { formatDuration, knownSecrets } from '../../src/internal.js';
+import {
+  formatDuration,
+  knownSecrets,
+  type Capability,
+  type ClusterContext,
+  type ClusterParts,
+  type Endpoint,
+  type ProvisionRequest,
+} from '../../src/internal.js';
 import { allOf } from '../shared/async.js';
 import { needsLinks } from '../shared/links/means.js';
 import { survey, type Survey } from './examine.js';

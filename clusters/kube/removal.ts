@@ -1,6 +1,5 @@
 /** Deletes and evicts pods, and finds out why Kubernetes has ended a container. */
-import { FaultlineError } from '../../src/index.js';
-import { SPARED } from '../../src/internal.js';
+import { FaultlineError, SPARED } from '../../src/internal.js';
 import { isRefused, type Kubectl } from './kubectl.js';
 import type { Container, List, Pod } from './objects.js';
 

@@ -1,5 +1,5 @@
 /** Undoes what the wardens of a run could not. The end of a run, the next run and `faultline clean` all do the same. */
-import { FaultlineError, messageOf, realClock, type CleanOptions } from '../../src/index.js';
+import { FaultlineError, messageOf, realClock, type CleanOptions } from '../../src/internal.js';
 import { allOf } from '../shared/async.js';
 import { addContainer, isOurs, newName, PATH, runOf, START_MS } from './helper/containers.js';
 import { Kubectl } from './kubectl.js';

@@ -1,6 +1,5 @@
 /** Finds the pods that `--kube` names, and chooses the nodes among them in the same way as among containers. */
-import type { Deployment, Instance } from '../../src/index.js';
-import { andList, groupBy } from '../../src/internal.js';
+import { andList, groupBy, type Deployment, type Instance } from '../../src/internal.js';
 import { chooseApplication } from '../shared/choose/application/choose.js';
 import { asApplication } from '../shared/choose/application/parts.js';
 import { withHints } from '../shared/choose/candidate.js';

@@ -1,4 +1,4 @@
-import type { LinkName } from '../../src/index.js';
+import type { LinkName } from '../../src/internal.js';
 
 /**
  * Returns the nodes that a partition also cuts off from the rest of the Kubernetes cluster. The API server and the

@@ -1,6 +1,6 @@
 /** Carries the clients' connections through a pod of faultline's own. `kubectl port-forward` would end with a kill. */
 import { once } from 'node:events';
-import { FaultlineError, realClock, type ClusterContext, type Deployment } from '../../src/index.js';
+import { FaultlineError, realClock, type ClusterContext, type Deployment } from '../../src/internal.js';
 import { forwardThrough, type Forward } from '../shared/tunnel/forward.js';
 import { Multiplexer } from '../shared/tunnel/multiplexer.js';
 import { asUser, helperContainer, NOBODY, OUR_LABEL, type Helpers } from './helper/containers.js';

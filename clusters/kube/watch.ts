@@ -1,8 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { realClock } from '../../src/index.js';
-import { retry } from '../../src/internal.js';
+import { realClock, retry } from '../../src/internal.js';
 import { parseMessage } from '../shared/helpers/requests.js';
 import type { Kubectl } from './kubectl.js';
 import type { List, Pod } from './objects.js';

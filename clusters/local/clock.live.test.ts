@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { wallClock, type Cluster, type Node } from '../../src/index.js';
+import { wallClock, type Cluster, type Node } from '../../src/internal.js';
 import { clockSupport, faketimeLeftovers } from '../shared/clocks/node-clock.js';
 import { LEDGER_FILE, readLedger } from '../shared/programs/ledger.js';
 import { childPid, Folder, logOf, nodeAt, PROGRAM, provisionTest, startProgram } from './testing/cluster.js';

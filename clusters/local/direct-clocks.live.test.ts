@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { wallClock, type Cluster, type Node } from '../../src/index.js';
+import { wallClock, type Cluster, type Node } from '../../src/internal.js';
 import { clockSupport } from '../shared/clocks/node-clock.js';
 import { isOff, readClocks } from './testing/clock.js';
 import { Folder, logOf, nodeAt, PROGRAM, provisionTest } from './testing/cluster.js';

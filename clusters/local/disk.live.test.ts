@@ -1,7 +1,7 @@
 import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Cluster, Node } from '../../src/index.js';
+import type { Cluster, Node } from '../../src/internal.js';
 import { isAlive, LEDGER_FILE, readLedger } from '../shared/programs/ledger.js';
 import { Folder, logOf, nodeAt, provisionTest, startProgram } from './testing/cluster.js';
 import { eventually } from './testing/sockets.js';

@@ -1,6 +1,5 @@
 import { cpus, totalmem } from 'node:os';
-import { CLIENT_LINKS } from '../../src/internal.js';
-import type { ClusterCapability, HostFact, HostReport, LinkMode, Support } from '../../src/index.js';
+import type { ClusterCapability, HostFact, HostReport, LinkMode, Support } from '../../src/internal.js';
 import { clockSupport } from '../shared/clocks/node-clock.js';
 import { tracerSupport } from '../shared/disks/tracer.js';
 import { clientLinkCapability, linkCapabilities, type LinkMeans } from '../shared/links/means.js';
@@ -87,7 +86,7 @@ export function relayCapabilities(refusal = RELAYS_BY_CHOICE): Capabilities {
     ['link-loss', noPackets],
     ['link-duplicate', noPackets],
     ['link-reorder', noPackets],
-    [CLIENT_LINKS, noPackets],
+    ['client-links', noPackets],
     ['addresses', refusal],
     ['full-disk', { ...refusal, why: 'nodes share the disk of this machine' }],
     ['power-loss', { ...refusal, why: 'nodes have no mounts of their own' }],

@@ -1,5 +1,4 @@
-import { defineCluster } from '../../src/index.js';
-import { OWN_NODES } from '../../src/internal.js';
+import { defineCluster, OWN_NODES } from '../../src/internal.js';
 import { cleanProcesses, leftoverProcesses } from '../shared/programs/clean.js';
 import { examineLocal } from './examine.js';
 import { namespaces } from './namespaces/enclosure.js';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { FaultlineError, realClock, type Alias, type Cluster } from '../../src/index.js';
+import { FaultlineError, realClock, type Alias, type Cluster } from '../../src/internal.js';
 import { LEDGER_FILE, readLedger } from '../shared/programs/ledger.js';
 import { findProcess, groupMembers } from '../shared/programs/process-table.js';
 import { answers, childPid, Folder, logOf, nodeAt, PROGRAM, provisionTest, startProgram } from './testing/cluster.js';

@@ -1,4 +1,4 @@
-import { FaultlineError, type HostFact } from '../../src/index.js';
+import { FaultlineError, type HostFact } from '../../src/internal.js';
 
 const NO_SIGNALS = 'local nodes need process groups and signals, which Windows does not have';
 const ELSEWHERE = 'Use --cluster docker or --cluster sim, or run faultline in WSL.';

@@ -1,5 +1,5 @@
 import { mkdir } from 'node:fs/promises';
-import { type ClusterContext, type ClusterParts, type ProvisionRequest, type Support } from '../../src/index.js';
+import type { ClusterContext, ClusterParts, ProvisionRequest, Support } from '../../src/internal.js';
 import { findFaketime } from '../shared/clocks/faketime.js';
 import { clockSupport } from '../shared/clocks/node-clock.js';
 import { tracerSupport } from '../shared/disks/tracer.js';

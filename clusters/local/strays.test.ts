@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Cluster, Node } from '../../src/index.js';
+import type { Cluster, Node } from '../../src/internal.js';
 import { RUN_VARIABLE } from '../shared/programs/ledger.js';
 import { environmentOf, findProcess, listProcesses, signalProcess } from '../shared/programs/process-table.js';
 import { answers, Folder, freshRunId, nodeAt, provisionTest, startProgram, strayPids } from './testing/cluster.js';

@@ -4,7 +4,7 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { realClock, waitUntil, type Node } from '../../src/index.js';
+import { realClock, waitUntil, type Node } from '../../src/internal.js';
 import { clockSupport } from '../shared/clocks/node-clock.js';
 import { Folder, logOf, nodeAt, provisionTest } from './testing/cluster.js';
 

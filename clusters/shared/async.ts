@@ -1,5 +1,4 @@
-import type { Clock } from '../../src/index.js';
-import { stretched } from '../../src/internal.js';
+import { stretched, type Clock } from '../../src/internal.js';
 
 /** Runs tasks one at a time, in order of arrival. A failure does not block the next task. */
 export class Turns {

@@ -1,4 +1,4 @@
-import type { ProvisionRequest } from '../../src/index.js';
+import type { ProvisionRequest } from '../../src/internal.js';
 
 /** The first port of a node that has its own address. */
 export const FIRST_PORT = 7001;

@@ -1,5 +1,4 @@
-import { FaultlineError, type Clock } from '../../src/index.js';
-import { timeoutError } from '../../src/internal.js';
+import { FaultlineError, timeoutError, type Clock } from '../../src/internal.js';
 
 /** A scheduled action. Set `run` to undefined to cancel it. */
 export interface Due {

@@ -6,7 +6,7 @@ import {
   type Exchange,
   type ProvisionRequest,
   type TraceEvent,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import type { SimClock } from './clock.js';
 import { testClock } from './testing/clock.js';
 import { simProvider } from './index.js';

@@ -1,4 +1,4 @@
-import type { Exchange, ExchangeRequest, TraceEvent } from '../../src/index.js';
+import type { Exchange, ExchangeRequest, TraceEvent } from '../../src/internal.js';
 import type { SimClock } from './clock.js';
 import type { SimNode } from './node.js';
 

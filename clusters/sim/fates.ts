@@ -1,4 +1,4 @@
-import { hashString, mix32 } from '../../src/index.js';
+import { hashString, mix32 } from '../../src/internal.js';
 import type { SimSetting } from './setting.js';
 
 /** Hashes a key, a sequence number and a salt to a uniform value in [0, 1). */

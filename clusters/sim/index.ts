@@ -1,5 +1,4 @@
-import { defineCluster } from '../../src/index.js';
-import { OWN_NODES } from '../../src/internal.js';
+import { defineCluster, OWN_NODES } from '../../src/internal.js';
 import { SimClock } from './clock.js';
 import { provisionSim, SIM_CAPABILITIES } from './provision.js';
 import { calmer, confine, drawSetting, reseed, simSettingSchema, troubledLinks } from './setting.js';

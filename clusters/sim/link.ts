@@ -1,4 +1,4 @@
-import type { LinkFault, LinkName, LinkProbe, LinkStats } from '../../src/index.js';
+import type { LinkFault, LinkName, LinkProbe, LinkStats } from '../../src/internal.js';
 import { WHOLE, type LinkState } from '../shared/links/link-state.js';
 import type { Due } from './clock.js';
 import { InOrder } from './in-order.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { MessageFault } from '../../src/index.js';
+import type { MessageFault } from '../../src/internal.js';
 import type { SimSetting } from './setting.js';
 import { Links, upTo } from './testing/links.js';
 

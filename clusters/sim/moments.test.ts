@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random } from '../../src/index.js';
+import { Random } from '../../src/internal.js';
 import { Links } from './testing/links.js';
 
 const never = new AbortController().signal;

@@ -1,4 +1,4 @@
-import type { Moment, WantedMoment } from '../../src/index.js';
+import type { Moment, WantedMoment } from '../../src/internal.js';
 import type { SimClock } from './clock.js';
 import type { DiskAct } from './disk/index.js';
 

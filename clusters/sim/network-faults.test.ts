@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { LinkFault, LinkProbe, LinkStats } from '../../src/index.js';
+import type { LinkFault, LinkProbe, LinkStats } from '../../src/internal.js';
 import { Links, overtaken, upTo } from './testing/links.js';
 import { testClock } from './testing/clock.js';
 import { SimNetwork } from './network.js';

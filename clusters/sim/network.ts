@@ -11,7 +11,7 @@ import {
   type MessageWords,
   type Net,
   type TraceEvent,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { combineFaults, WHOLE } from '../shared/links/link-state.js';
 import { takeAllHits } from '../shared/links/message-hits.js';
 import type { SimClock } from './clock.js';

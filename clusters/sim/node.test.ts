@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Machine } from '../../src/index.js';
+import type { Machine } from '../../src/internal.js';
 import { benchOf, SPEC, started, type Program } from './testing/machines.js';
 
 /** Listens, and does nothing else. */

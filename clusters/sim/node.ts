@@ -14,7 +14,7 @@ import {
   type Random,
   type Simulation,
   type UnexpectedExit,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import type { SimClock } from './clock.js';
 import type { DiskHost } from './disk/index.js';
 import { SimProcess, type NodeClock } from './process.js';

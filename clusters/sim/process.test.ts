@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Machine } from '../../src/index.js';
+import type { Machine } from '../../src/internal.js';
 import { benchOf, programs, started, type Bench } from './testing/machines.js';
 
 /** Starts a program and exposes its machine. */

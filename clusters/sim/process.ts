@@ -1,4 +1,4 @@
-import type { FileSystem, Machine, ProgramEnd, Random, SimulatedAnswer, SimulatedRequest } from '../../src/index.js';
+import type { FileSystem, Machine, ProgramEnd, Random, SimulatedAnswer, SimulatedRequest } from '../../src/internal.js';
 import type { SimClock, Due } from './clock.js';
 import type { DiskHost } from './disk/index.js';
 

@@ -7,7 +7,7 @@ import {
   type ProvisionRequest,
   type SimulationRequest,
   type Support,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { SimClock } from './clock.js';
 import { exchange } from './exchange.js';
 import { unit } from './fates.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random } from '../../src/index.js';
+import { Random } from '../../src/internal.js';
 import { confine, drawSetting, simSettingSchema, troubledLinks } from './setting.js';
 
 const world = drawSetting(Random.fromSeed(1));

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Random, RunMatter } from '../../src/index.js';
+import type { Random, RunMatter } from '../../src/internal.js';
 
 const range = z.tuple([z.number().nonnegative(), z.number().nonnegative()]);
 

@@ -5,7 +5,7 @@ import {
   type HostFact,
   type HostReport,
   type Support,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { linkCapabilities, packetSupport, type LinkMeans } from '../shared/links/means.js';
 import { parseAddress } from './access/address.js';
 import { credentialsOf } from './access/connect.js';

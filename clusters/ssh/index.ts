@@ -1,5 +1,11 @@
-import { defineCluster, FaultlineError, messageOf, type CleanOptions, type NodeOfRun } from '../../src/index.js';
-import { OWN_NODES } from '../../src/internal.js';
+import {
+  defineCluster,
+  FaultlineError,
+  messageOf,
+  OWN_NODES,
+  type CleanOptions,
+  type NodeOfRun,
+} from '../../src/internal.js';
 import { examineSsh, namedHosts } from './examine.js';
 import { provisionSsh } from './provision.js';
 import { Host } from './access/host.js';

@@ -5,6 +5,9 @@ import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import {
   FaultlineError,
+  learnSecretsOfProgram,
+  type ChildDeath,
+  type ChildWatchRequest,
   type ClockSetting,
   type Disk,
   type DiskFault,
@@ -15,8 +18,7 @@ import {
   type ProgramEnd,
   type ProgramSpec,
   type ProgramState,
-} from '../../src/index.js';
-import { learnSecretsOfProgram, type ChildDeath, type ChildWatchRequest } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { remoteFiles } from '../shared/disks/remote-files.js';
 import { Uploads } from '../shared/disks/uploads.js';
 import { noPort } from '../shared/programs/node-errors.js';

@@ -3,7 +3,7 @@ import { dirname, join, posix } from 'node:path';
 import { randomUUID } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
-import { FaultlineError } from '../../src/index.js';
+import { FaultlineError } from '../../src/internal.js';
 import {
   bundleFolder,
   packFiles,

@@ -4,13 +4,14 @@ import { isIPv4 } from 'node:net';
 import {
   FaultlineError,
   messageOf,
+  stretched,
+  type ChildDeath,
   type ClusterContext,
   type ClusterParts,
   type Endpoint,
   type ProvisionRequest,
   type UnexpectedExit,
-} from '../../src/index.js';
-import { stretched, type ChildDeath } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { allOf } from '../shared/async.js';
 import { connectHelper } from '../shared/helpers/helper-client.js';
 import { linkCapabilities, needsLinks } from '../shared/links/means.js';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import type { ClientChannel } from 'ssh2';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { realClock, waitUntil } from '../../src/index.js';
+import { realClock, waitUntil } from '../../src/internal.js';
 import { connectHelper } from '../shared/helpers/helper-client.js';
 import { Conversation } from './host/conversation.js';
 import { KEEPER_REQUESTS, type KeeperClient } from './host/keeper-requests.js';

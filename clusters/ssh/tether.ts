@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import { PassThrough, Writable } from 'node:stream';
 import type { ClientChannel } from 'ssh2';
-import { messageOf, NS_PER_MS, type Clock } from '../../src/index.js';
+import { messageOf, NS_PER_MS, type Clock } from '../../src/internal.js';
 import { parseMessage } from '../shared/helpers/requests.js';
 
 const AGAIN_MS = 300;

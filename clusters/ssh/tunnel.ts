@@ -1,5 +1,5 @@
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import type { Endpoint } from '../../src/index.js';
+import type { Endpoint } from '../../src/internal.js';
 import type { Host } from './access/host.js';
 
 const LOOPBACK = '127.0.0.1';

@@ -64,7 +64,7 @@ export async function writeBundle(folder: RunFolder, { out, asIs, withSources }:
   return { text, caveats, files: project.entries.map(({ name }) => name) };
 }
 
-/** The runs of older versions have no record of their files, which are then looked for in the working directory. */
+/** If a run has no record of its files, they are looked for in the working directory. */
 async function recordedSources(folder: RunFolder, asIs: boolean, signal: AbortSignal) {
   const none: StoredSources = { folder: process.cwd(), files: [], used: [], variables: {}, packages: {}, lacking: [] };
   const { sources } = folder.run();

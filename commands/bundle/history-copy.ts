@@ -1,4 +1,4 @@
-/** Cleans a history for a bundle. An older version may have stored secrets in it. */
+/** Cleans a history for a bundle. It may hold secrets that were not known as such when it was stored. */
 import { learnFromBody, learnFromPath } from '../../applications/entries/bundle.js';
 import { isClientOp } from '../../src/history/op.js';
 import { hideInData, hideInEvent } from '../../src/secrets/hide.js';

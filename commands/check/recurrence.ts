@@ -18,7 +18,7 @@ export function hasRecurred(before: Outcome, replays: readonly Outcome[]): boole
   if (before.verdict !== 'invalid') return false;
   const failed = testsWith('invalid', [before]);
   if (failed.length > 0) return failed.every((name) => testsWith('invalid', replays).includes(name));
-  // Older runs do not store the lines of their findings.
+  // If the finding quotes no line, any line will do.
   const hasSameLine = (replay: Outcome): boolean => [undefined, lineOf(replay)].includes(lineOf(before));
   const isSame = (replay: Outcome): boolean =>
     replay.kind === before.kind && hasSameLine(replay) && testsWith('invalid', [replay]).length === 0;

@@ -86,7 +86,7 @@ export async function checkRun(
   const deadline = beforePage(options.explain, limits.deadline);
   const fresh =
     read === undefined
-      ? unjudgedRun(facts, unreadResult(timer))
+      ? unjudgedRun(plan, facts, unreadResult(timer))
       : await judgeRun(target, plan, history, facts, { ...limits, deadline });
   const ofRun = earlier.isIntact && earlier.results !== undefined ? folder.results() : undefined;
   const isSameQuestion = (): boolean => options.level === undefined && !hasCodeChanged(stored, found, earlier);

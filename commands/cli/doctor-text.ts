@@ -1,4 +1,4 @@
-import { CLIENT_LINKS, type Capability } from '../../src/control/capability.js';
+import { CLUSTER_CAPABILITIES, type Capability } from '../../src/control/capability.js';
 import type { HostReport, Support } from '../../src/control/host-report.js';
 import { groupBy } from '../../src/history/group-by.js';
 import type { Nemesis } from '../../src/plugin/nemesis.js';
@@ -18,7 +18,6 @@ import {
   type Obstacle,
 } from '../../runner/run/plan/obstacles.js';
 import { hasLayer } from '../../runner/run/plan/power.js';
-import { CAPABILITY_TEXTS } from '../../runner/shared/capability-texts.js';
 import { definitions } from '../../runner/shared/columns.js';
 import { andList, hang, printableLines, wrapMessage } from '../../runner/shared/text.js';
 
@@ -142,7 +141,7 @@ function windowsLines(report: HostReport, system: System, width: number): readon
   const table = hostTable(report, system);
   const inside = Object.values(nemeses).filter(({ insideOperations }) => insideOperations === true);
   // The schedule windows tests the nodes, and not the drivers of their clients.
-  const all = inside.filter(({ needs }) => !needs.includes(CLIENT_LINKS));
+  const all = inside.filter(({ needs }) => !needs.includes('client-links'));
   const available = all.filter((nemesis) => obstaclesOf(nemesis, table).length === 0);
   const missing = all.filter((nemesis) => !available.includes(nemesis));
   const names = (some: readonly Nemesis[]): readonly string[] => some.map(({ name }) => name).sort();
@@ -171,7 +170,7 @@ type Ability = readonly [need: string, support: Support];
 /** The capabilities of the host, and whether links that can delay messages can also hit single ones. */
 function abilitiesOf(report: HostReport): readonly Ability[] {
   return [...report.capabilities].flatMap(([name, support]): readonly Ability[] => {
-    const ability: Ability = [CAPABILITY_TEXTS[name], support];
+    const ability: Ability = [CLUSTER_CAPABILITIES[name], support];
     if (name !== 'link-delay' || !support.ok) return [ability];
     const obstacle = obstacleToMessages(report);
     return [ability, [HIT_MESSAGES, obstacle === undefined ? support : { ...obstacle, ok: false }]];
@@ -217,7 +216,7 @@ function faultRow(nemesis: Nemesis, report: HostReport, table: FaultTable): Row 
   const able = Object.values(systems)
     .filter((system) => needs.every((capability) => bringsCapability(system, capability, report)))
     .map((system) => system.name);
-  const abilities = needs.map((capability) => CAPABILITY_TEXTS[capability]).join(' and ');
+  const abilities = needs.map((capability) => CLUSTER_CAPABILITIES[capability]).join(' and ');
   return row('if', name, `the system itself can ${abilities}, as ${able.join(' and ')} can`);
 }
 

@@ -4,7 +4,8 @@ import { EXIT } from '../../src/errors.js';
 import { nemesisNames } from '../../runner/run/plan/nemeses.js';
 import { lookUp } from '../../runner/shared/suggest.js';
 import { clusters, systems, workloads } from '../../runner/registry/built-ins.js';
-import { planSchema, resultsSchema, runSchema } from '../../runner/store/schema.js';
+import { planFileSchema, resultsFileSchema } from '../../runner/store/migrate.js';
+import { runSchema } from '../../runner/store/schema.js';
 import { suiteSchema } from '../../src/options/suite-schema.js';
 import type { CliContext } from '../../runner/shared/context.js';
 import { commandWith } from './options.js';
@@ -13,11 +14,11 @@ import { commandWith } from './options.js';
 export const SCHEMAS = {
   suite: { schema: suiteSchema, title: 'A faultline suite, as read by faultline test --suite' },
   results: {
-    schema: resultsSchema,
+    schema: resultsFileSchema,
     title: 'results.json of a faultline run: the verdict and its evidence',
   },
   plan: {
-    schema: planSchema,
+    schema: planFileSchema,
     title: 'plan.json of a faultline run: the settings chosen before it started',
   },
   run: { schema: runSchema, title: 'run.json of a faultline run: the version and environment that ran it' },

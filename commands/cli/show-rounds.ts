@@ -101,9 +101,7 @@ function targetsText({ at, beside, of = 0 }: Step): string {
     rest: 'nodes that no step has hit',
     front: 'nodes with clients',
   };
-  return [at, beside]
-    .flatMap((aim) => (aim === undefined || aim === 'any' || aim === 'arbiter' ? [] : nodes[aim]))
-    .join(' and ');
+  return [at, beside].flatMap((aim) => (aim === undefined || aim === 'any' ? [] : nodes[aim])).join(' and ');
 }
 
 function endText(to: When): string {

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { clusters } from '../../runner/registry/built-ins.js';
-import type { ClusterCapability, ClusterProvider, Support } from '../../src/index.js';
+import type { ClusterCapability, ClusterProvider, Support } from '../../src/internal.js';
 import { run, scratchFolder } from '../../tests/command.js';
 
 const { file } = scratchFolder();

@@ -23,7 +23,6 @@ import { defined } from '../../runner/shared/defined.js';
 import { parseFlags } from '../../runner/shared/load-options.js';
 import { plural } from '../../runner/shared/text.js';
 import { FILES, RunFolder } from '../../runner/store/run-folder.js';
-import { ownershipIn } from '../../runner/store/schema.js';
 import { commandWith } from './options.js';
 import { MAX_TRIES, REAL_DEFAULTS, RealShrink } from './shrink-real.js';
 
@@ -65,7 +64,7 @@ export function shrinkCommand(context: CliContext, done: (code: number) => void)
           'To narrow a failure down, repeat the test with --tests NAME. Add --nemesis none to see if it needs faults.',
         );
       const flag = stored.deployed === undefined ? `--cluster ${stored.cluster}` : `--${stored.cluster}`;
-      if (ownershipIn(stored).data === 'users')
+      if (stored.ownership.data === 'users')
         throw usageError(
           `${path}: a run with ${flag} cannot be shrunk, because that would test your system many times`,
           'Repeat the test on a private copy with --compose docker-compose.yml, and shrink that run.',

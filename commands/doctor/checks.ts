@@ -18,6 +18,7 @@ import { checkLosses } from './losses.js';
 import type { DoctorTrial } from './trial.js';
 
 const OPERATIONS = 80;
+const OPEN_MS = 5000;
 const CLIENTS = 20;
 /** The number of leftover connections and processes that counts as a leak. Connection pools keep a few open. */
 const SPARE = CLIENTS / 2;
@@ -66,16 +67,15 @@ export async function checkErrors({ run }: DoctorTrial, signal: AbortSignal): Pr
 /** Checks that closed clients leave no connections or processes behind. */
 export async function checkClosing(trial: DoctorTrial, signal: AbortSignal): Promise<DoctorFinding> {
   const { run } = trial;
-  const openMs = 5000 + (run.system.client.startMs?.(run) ?? 0);
   const before = resources();
   for (let i = 0; i < CLIENTS; i++) {
-    const limit = run.clock.within(openMs, signal);
+    const limit = run.clock.within(OPEN_MS, signal);
     try {
       await heeding(limit, openAndClose(run, limit));
     } catch (error) {
       if (!limit.aborted || signal.aborted) throw error;
       const hint = 'Look in connect and close for a promise that never settles.';
-      return failure('closing', `a client was not opened and closed within ${stretched(openMs) / 1000} s`, hint);
+      return failure('closing', `a client was not opened and closed within ${stretched(OPEN_MS) / 1000} s`, hint);
     }
   }
   for (let tries = 0; tries < 20 && resources() - before >= SPARE; tries++) await run.clock.sleep(100, signal);

@@ -6,7 +6,7 @@ import { partsOf } from '../../runner/run/plan/parts.js';
 import { buildRun, provision } from '../../runner/run/record/provision.js';
 import { setUp, startNodes } from '../../runner/run/record/run-nodes.js';
 import type { Target } from '../../runner/run/target.js';
-import { ownershipIn, type StoredPlan } from '../../runner/store/schema.js';
+import type { StoredPlan } from '../../runner/store/schema.js';
 import { tearDownClient } from '../../runner/shared/client-hooks.js';
 import { checkAnswers, checkClosing, checkErrors, checkOperations } from './checks.js';
 import { checkControl, controlsOf } from './controls.js';
@@ -34,7 +34,7 @@ export async function* examineDeployment(
   { waiting, announce }: Listeners,
 ): AsyncGenerator<DoctorFinding> {
   const { plan: first, runId } = examinationOf(plans[0] as StoredPlan, runDir);
-  if (ownershipIn(first).data === 'users') announce(footprintText(target, first, runId, plans.length));
+  if (first.ownership.data === 'users') announce(footprintText(target, first, runId, plans.length));
   const shared = await provision(first, partsOf(target, first), { runId, runDir, waiting }, signal);
   await using _cluster = shared.cluster;
   const files = plans.flatMap((plan) => partsOf(target, plan).files ?? []);
@@ -42,7 +42,7 @@ export async function* examineDeployment(
   for (const [index, plan] of plans.entries()) {
     const parts = partsOf(target, plan);
     const run = buildRun(examinationOf(plan, runDir).plan, parts, { ...shared, id: `${runId}-${index}` });
-    Object.assign(run, { preparesForFaults: ownershipIn(plan).processes !== 'out-of-reach' } satisfies Partial<Run>);
+    Object.assign(run, { preparesForFaults: plan.ownership.processes !== 'out-of-reach' } satisfies Partial<Run>);
     const findings = await unlessBreached(run.cluster, signal, (limit) =>
       clients.run(() =>
         plan.app === undefined ? examineRun(target, run, parts.workload, limit) : tryApplication(run, limit),

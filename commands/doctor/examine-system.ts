@@ -228,5 +228,5 @@ function whyNoKill(trial: DoctorTrial, restart: DoctorFinding): string | undefin
   const { durable, survivesOneLoss, unbearable = {} } = trial.run.system;
   if (survivesOneLoss === true) return unbearable['kill'];
   if (durable === false) return 'the system does not persist its data (durable is false)';
-  return unbearable['kill'] ?? unbearable['kill all'];
+  return unbearable['kill'] ?? unbearable['kill/all'];
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { gen } from '../../src/index.js';
+import { gen } from '../../src/internal.js';
 import { turns } from './turns.js';
 
 it('leaves an operation that is tied to a connection with its client', () => {

@@ -9,10 +9,8 @@ import {
   runFolders,
   type DamagedRun,
 } from '../../runner/store/run-index.js';
-import { hasEndedEarly, type RunRow } from '../../runner/store/run-row.js';
-import { defined } from '../../runner/shared/defined.js';
+import type { RunRow } from '../../runner/store/run-row.js';
 import { controllerOf, goesOn, type Controller } from './controller.js';
-import { readRunFiles } from './run-files.js';
 import { stateOf, type ListedRun } from './state.js';
 
 export interface Listing {
@@ -95,21 +93,14 @@ export class RunCatalog {
   }
 
   #add(row: RunRow): ListedRun {
-    return this.#keep(row, { state: stateOf(row), ...defined({ loadMs: row.loadMs ?? this.#lengthOf(row) }) });
+    return this.#keep(row, { state: stateOf(row) });
   }
 
-  #keep(row: RunRow, changes: Pick<ListedRun, 'state' | 'isGone' | 'loadMs'>): ListedRun {
+  #keep(row: RunRow, changes: Pick<ListedRun, 'state' | 'isGone'>): ListedRun {
     // Copies that are made with a spread are slow to read, and every page passes over all runs.
     const run = Object.assign({}, row, changes, { headline: row.namedHeadline ?? row.headline });
     this.#runs.set(run.dir, run);
     return run;
-  }
-
-  /** Older versions did not put the length of the load phase into the index. */
-  #lengthOf({ dir, verdict, interrupted }: RunRow): number | undefined {
-    if (verdict === 'unfinished' || interrupted === true || !existsSync(join(this.root, dir))) return undefined;
-    const { plan, results } = readRunFiles(join(this.root, dir));
-    return results !== undefined && hasEndedEarly(results) ? undefined : plan?.timeMs;
   }
 
   #goesOn(dir: string): boolean {
@@ -131,7 +122,7 @@ export class RunCatalog {
       const text = readFrom(path, this.#indexed, size);
       // Text after the last newline is still incomplete.
       const end = text.lastIndexOf(0x0a) + 1;
-      for (const row of parseRows(text.subarray(0, end))) {
+      for (const row of parseRows(text.subarray(0, end), this.root)) {
         this.#add(row);
         if ((row.entry ?? row.foundBy) !== undefined) this.#remembered.add(row.dir);
       }

@@ -43,10 +43,10 @@ export function trendGroups(runs: readonly ListedRun[]): readonly TrendGroup[] {
 
 /**
  * All runs of a suite's entry belong together. Other runs do if they were planned with the same length. The measured
- * length serves only for the rows of older versions, because it differs between any two runs with rounds.
+ * length will not do, because it differs between any two runs with rounds.
  */
-function groupOf({ entry, plannedMs, loadMs }: ListedRun): string | number | undefined {
-  return entry ?? plannedMs ?? loadMs;
+function groupOf({ entry, plannedMs }: ListedRun): string | number | undefined {
+  return entry ?? plannedMs;
 }
 
 function trendOf(figure: Figure, runs: readonly ListedRun[]): Trend {

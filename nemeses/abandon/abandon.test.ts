@@ -2,8 +2,15 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { testClock } from '../../clusters/sim/testing/clock.js';
-import { NS_PER_MS, realClock, type Call, type Client, type FaultEnd, type Outcome } from '../../src/index.js';
-import { isAbandoned } from '../../src/internal.js';
+import {
+  isAbandoned,
+  NS_PER_MS,
+  realClock,
+  type Call,
+  type Client,
+  type FaultEnd,
+  type Outcome,
+} from '../../src/internal.js';
 import { interceptorOf } from '../../src/plugin/call-interceptor.js';
 import { stubRun } from '../testing/stub-run.js';
 import { MAX_ABANDONED } from './impatience.js';
@@ -80,11 +87,6 @@ describe('in virtual time', () => {
   ])('spares %s, and then has no effect', async (_, call) => {
     const { abandoned, end } = await play(20, 5, call, { forms: { dequeue: { result: 'number' } } });
     expect([abandoned, end.effect.observed]).toEqual([[], false]);
-  });
-
-  it('gives a slow client program the time to start', async () => {
-    const { abandoned } = await play(100, 5, {}, { system: { client: { startMs: () => 2400 } } });
-    expect(abandoned).toHaveLength(3);
   });
 
   it('keeps half of the clients working, and spares a write that outlasts the fault', async () => {

@@ -1,7 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Socket } from 'node:net';
-import type { Run } from '../../src/index.js';
-import { onSocketWrite } from '../../src/internal.js';
+import { onSocketWrite, type Run } from '../../src/internal.js';
 
 /** A call whose writes to sockets are followed, until it is disposed. */
 export interface WatchedCall extends Disposable {

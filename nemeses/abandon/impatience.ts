@@ -1,4 +1,5 @@
 import {
+  ABANDONED,
   canonical,
   changesData,
   FaultlineError,
@@ -8,8 +9,7 @@ import {
   type Client,
   type Outcome,
   type Run,
-} from '../../src/index.js';
-import { ABANDONED } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { CallSockets, type WatchedCall } from './call-sockets.js';
 import { atMoment } from './moment.js';
 
@@ -156,13 +156,10 @@ export class Impatience implements Disposable {
   }
 
   #count(thread: number, wasSent: boolean): void {
-    const { clock, system } = this.#run;
     this.counts.abandoned++;
     if (wasSent) this.counts.sent++;
     this.#reopening.add(thread);
-    // A client that is a slow program gets the time to start before the next one has to.
-    const gapMs = Math.max(GAP_MS, (system.client.startMs?.(this.#run) ?? 0) / 2);
-    this.#restsUntilNs = clock.now() + gapMs * NS_PER_MS;
+    this.#restsUntilNs = this.#run.clock.now() + GAP_MS * NS_PER_MS;
   }
 }
 

@@ -1,6 +1,15 @@
 import { z } from 'zod';
-import { defineNemesis, type Fault, type FaultEnd, type FaultValue, type Nemesis, type Run } from '../../src/index.js';
-import { ABANDON, interceptCalls, plural } from '../../src/internal.js';
+import {
+  ABANDON,
+  defineNemesis,
+  interceptCalls,
+  plural,
+  type Fault,
+  type FaultEnd,
+  type FaultValue,
+  type Nemesis,
+  type Run,
+} from '../../src/internal.js';
 import { Impatience, type Temper } from './impatience.js';
 
 /** The shares of the writes that get a moment at which to be given up. Some end before it. */

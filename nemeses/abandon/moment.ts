@@ -1,4 +1,4 @@
-import { NS_PER_MS, type Clock } from '../../src/index.js';
+import { NS_PER_MS, type Clock } from '../../src/internal.js';
 
 /** A timer of Node.js may be off by this much, so the end of a wait is spent in turns of the event loop. */
 const TIMER_ERROR_MS = 1.5;

@@ -1,5 +1,15 @@
-import { gen, Random, type Nemesis, type Run } from '../../src/index.js';
-import { ADMIN, adminCallsOf, heeding, isAdminValue, stretched, type AdminValue } from '../../src/internal.js';
+import {
+  ADMIN,
+  adminCallsOf,
+  gen,
+  heeding,
+  isAdminValue,
+  Random,
+  stretched,
+  type AdminValue,
+  type Nemesis,
+  type Run,
+} from '../../src/internal.js';
 
 /** The default time limit of a call, in milliseconds. It is long enough to outlast most faults. */
 export const ADMIN_CALL_MS = 30_000;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { realClock, type Run } from '../../src/index.js';
+import { realClock, type Run } from '../../src/internal.js';
 import { clockNemesis } from './index.js';
 
 const { signal } = new AbortController();

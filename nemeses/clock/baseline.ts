@@ -1,5 +1,4 @@
-import { messageOf, NS_PER_MS, type Node, type Run } from '../../src/index.js';
-import { stretched } from '../../src/internal.js';
+import { messageOf, NS_PER_MS, stretched, type Node, type Run } from '../../src/internal.js';
 import { readClock, ROUNDING_MS, type Baseline } from './observe.js';
 
 /** A baseline is the best of at most this many readings, taken within BASELINE_MS. */

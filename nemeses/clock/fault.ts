@@ -3,14 +3,14 @@ import {
   messageOf,
   minoritySize,
   NS_PER_MS,
+  stretched,
   type Fault,
   type FaultEnd,
   type FaultStart,
   type FaultValue,
   type Node,
   type Run,
-} from '../../src/index.js';
-import { stretched } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { evidenceOf } from '../shared/node-fault.js';
 import { baselineOf } from './baseline.js';
 import { DriftWatch, hasMoved, OffsetWatch, readClock, stateOf, type Baseline, type Watch } from './observe.js';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type Random, defineNemesis, type Run } from '../../src/index.js';
+import { defineNemesis, type Random, type Run } from '../../src/internal.js';
 import { prepareClocks } from './baseline.js';
 import { ClockFault } from './fault.js';
 

@@ -1,5 +1,12 @@
-import { messageOf, NS_PER_MS, type Node, type NodeStatus, type ProgramState, type Run } from '../../src/index.js';
-import { stretched } from '../../src/internal.js';
+import {
+  messageOf,
+  NS_PER_MS,
+  stretched,
+  type Node,
+  type NodeStatus,
+  type ProgramState,
+  type Run,
+} from '../../src/internal.js';
 import type { SeenClocks } from './use.js';
 
 const ANSWER_MS = 400;

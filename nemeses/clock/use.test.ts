@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { testClock } from '../../clusters/sim/testing/clock.js';
-import type { FaultEnd, Run } from '../../src/index.js';
+import type { FaultEnd, Run } from '../../src/internal.js';
 import { clockNemesis } from './index.js';
 
 const { signal } = new AbortController();

@@ -1,4 +1,4 @@
-import { messageOf, type Node } from '../../src/index.js';
+import { messageOf, type Node } from '../../src/internal.js';
 
 /** What `Node.seenClocks` returns. */
 export type SeenClocks = Readonly<Record<string, string>>;

@@ -1,6 +1,12 @@
 import { expect, it } from 'vitest';
-import { CLIENTS, NS_PER_MS, type ClientLinkFault, type MessageHit, type Run } from '../../src/index.js';
-import { extraCallMs } from '../../src/internal.js';
+import {
+  CLIENTS,
+  extraCallMs,
+  NS_PER_MS,
+  type ClientLinkFault,
+  type MessageHit,
+  type Run,
+} from '../../src/internal.js';
 import { AtWork } from '../testing/run.js';
 import { nodesFrom, SHARDED, stubRun } from '../testing/stub-run.js';
 import { connectionNemesis } from './index.js';

@@ -1,7 +1,10 @@
 import {
   clientNodes,
+  extendCalls,
   FaultlineError,
   NS_PER_MS,
+  plural,
+  stretched,
   type ClientLinkFault,
   type ClientLinks,
   type Fault,
@@ -10,8 +13,7 @@ import {
   type MessageFault,
   type MessageHit,
   type Run,
-} from '../../src/index.js';
-import { extendCalls, plural, stretched } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { onceMet } from '../shared/link-evidence.js';
 import { recordedHits } from '../shared/recorded-hits.js';
 

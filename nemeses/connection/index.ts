@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { defineNemesis, type Nemesis } from '../../src/index.js';
-import { CLIENT_LINKS, CONNECTION } from '../../src/internal.js';
+import { CONNECTION, defineNemesis, type Nemesis } from '../../src/internal.js';
 import { ConnectionFault, type Blow } from './fault.js';
 
 /** Longer than the usual read timeouts of drivers, which are 3 and 5 s. */
@@ -27,7 +26,7 @@ const schema = z.object({ share: z.number().gt(0).max(1), holdMs: z.number().pos
 const { kindScopeNodes: _, ...unscoped } = defineNemesis({
   name: CONNECTION,
   description: 'Interrupts or delays requests and replies between clients and nodes, and lets drivers retry them.',
-  needs: [CLIENT_LINKS],
+  needs: ['client-links'],
   insideOperations: true,
   kinds: KINDS,
   parameters: {

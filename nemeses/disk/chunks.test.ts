@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FolderDisk } from '../../clusters/shared/disks/folder-disk.js';
-import { Random } from '../../src/index.js';
+import { Random } from '../../src/internal.js';
 import { loseWrite, misdirect } from './chunks.js';
 import { drawLuck } from './damage-kinds.js';
 import { luckSchema, type Damage, type Luck } from './damage.js';

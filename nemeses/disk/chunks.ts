@@ -1,4 +1,4 @@
-import type { Disk } from '../../src/index.js';
+import type { Disk } from '../../src/internal.js';
 import { pick, type Damage, type Luck } from './damage.js';
 import { chunkAt, differs, isBlank, offsetsIn, readSample, sampleFiles, WINDOW, type Sample } from './sample.js';
 

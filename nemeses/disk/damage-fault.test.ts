@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { FolderDisk } from '../../clusters/shared/disks/folder-disk.js';
-import { realClock, type Node, type ProgramEnd, type Run } from '../../src/index.js';
+import { realClock, type Node, type ProgramEnd, type Run } from '../../src/internal.js';
 import { AtWork } from '../testing/run.js';
 import { diskNemesis } from './index.js';
 

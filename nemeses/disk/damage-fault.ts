@@ -1,4 +1,6 @@
 import {
+  bearable,
+  kindOfFile,
   majoritySize,
   messageOf,
   minoritySize,
@@ -9,8 +11,7 @@ import {
   type FaultValue,
   type Node,
   type Run,
-} from '../../src/index.js';
-import { bearable, kindOfFile } from '../../src/internal.js';
+} from '../../src/internal.js';
 import {
   ALIVE,
   comebackOf,

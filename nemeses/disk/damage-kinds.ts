@@ -1,4 +1,4 @@
-import type { Node, Random, Run } from '../../src/index.js';
+import type { Node, Random, Run } from '../../src/internal.js';
 import { loseWrite, misdirect } from './chunks.js';
 import { flipBit, loseDirectory, tearTail, truncate, type Damage, type Luck } from './damage.js';
 import type { Sample } from './sample.js';

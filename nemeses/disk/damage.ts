@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Disk, DiskFile, System } from '../../src/index.js';
+import type { Disk, DiskFile, System } from '../../src/internal.js';
 
 /** A change to the files of a stopped node. It is planned in advance so that it can be undone even if interrupted. */
 export interface Damage {

@@ -1,5 +1,15 @@
-import { FaultlineError, waitUntil, type FaultValue, type Node } from '../../src/index.js';
-import { nameFailure, keyOfPoint, SPARED, type CrashPoint, type FilePoint, type Trap } from '../../src/internal.js';
+import {
+  FaultlineError,
+  keyOfPoint,
+  nameFailure,
+  SPARED,
+  waitUntil,
+  type CrashPoint,
+  type FaultValue,
+  type FilePoint,
+  type Node,
+  type Trap,
+} from '../../src/internal.js';
 import { Downing, type DowningStart } from '../shared/downing.js';
 import { comebackOf, endWords, killForSure } from '../shared/node-fault.js';
 

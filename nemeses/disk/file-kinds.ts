@@ -1,5 +1,4 @@
-import type { DiskFile, Node, Run } from '../../src/index.js';
-import { groupBy, kindOfFile, OWED_DAMAGES } from '../../src/internal.js';
+import { groupBy, kindOfFile, OWED_DAMAGES, type DiskFile, type Node, type Run } from '../../src/internal.js';
 import { pick } from './damage.js';
 
 /** What a damage does depends on where it lands, so kinds with this share of the data get further turns first. */

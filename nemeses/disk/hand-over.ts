@@ -1,4 +1,4 @@
-import { waitUntil, whoLeads, type Node, type Run } from '../../src/index.js';
+import { waitUntil, whoLeads, type Node, type Run } from '../../src/internal.js';
 
 const HAND_OVER_MS = 4000;
 const ASK_EVERY_MS = 300;

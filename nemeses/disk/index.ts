@@ -1,6 +1,15 @@
 import { z } from 'zod';
-import { type Random, defineNemesis, majoritySize, minoritySize, type FaultKind, type Run } from '../../src/index.js';
-import { FILE_ERROR_KIND, nodesInScope, STOPS } from '../../src/internal.js';
+import {
+  defineNemesis,
+  FILE_ERROR_KIND,
+  majoritySize,
+  minoritySize,
+  nodesInScope,
+  STOPS,
+  type FaultKind,
+  type Random,
+  type Run,
+} from '../../src/internal.js';
 import { AT_POINT } from '../shared/downing.js';
 import { damageable, DamageFault } from './damage-fault.js';
 import { drawLuck, isDamage } from './damage-kinds.js';

@@ -1,6 +1,5 @@
 /** Damages the data in the kind of file whose turn it is. */
-import type { Disk, DiskFile, Node, Run } from '../../src/index.js';
-import { kindOfFile } from '../../src/internal.js';
+import { kindOfFile, type Disk, type DiskFile, type Node, type Run } from '../../src/internal.js';
 import { Overwrite } from './chunks.js';
 import type { Damage, Luck } from './damage.js';
 import { fileKindsOf } from './file-kinds.js';

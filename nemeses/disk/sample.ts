@@ -1,4 +1,4 @@
-import { FaultlineError, type Disk, type DiskFile } from '../../src/index.js';
+import { FaultlineError, type Disk, type DiskFile } from '../../src/internal.js';
 import { nonEmpty } from './damage.js';
 
 /** Files are read in aligned windows of this size, so no chunk is larger. */

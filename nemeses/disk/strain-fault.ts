@@ -1,5 +1,6 @@
 import {
   chooseTargets,
+  HANGING_MS,
   messageOf,
   releaseNode,
   reserveNode,
@@ -7,8 +8,7 @@ import {
   type FaultStart,
   type FaultValue,
   type Node,
-} from '../../src/index.js';
-import { HANGING_MS } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { comebackOf, comebackWords, endWords, NodeFault, type Findings } from '../shared/node-fault.js';
 
 /** How long a program needs to exit after a failed fsync. */

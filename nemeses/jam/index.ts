@@ -6,6 +6,7 @@ import {
   grudgeFaults,
   grudgeRecord,
   muteFirst,
+  nodesOutOfScope,
   oneWay,
   type Fault,
   type FaultEnd,
@@ -17,8 +18,7 @@ import {
   type LinkName,
   type Random,
   type Run,
-} from '../../src/index.js';
-import { nodesOutOfScope } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { changes, onceMet, seenPassing, snapshot, sumOf, type Snapshot } from '../shared/link-evidence.js';
 
 const OWNER = 'nemesis/jam';

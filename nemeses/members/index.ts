@@ -1,12 +1,15 @@
 import { z } from 'zod';
 import {
+  bearable,
   chooseTargets,
   defineNemesis,
   FaultlineError,
   messageOf,
   minoritySize,
+  nodesInScope,
   releaseNode,
   reserveNode,
+  restoringMs,
   slowStartMs,
   type FaultEnd,
   type FaultKind,
@@ -15,8 +18,7 @@ import {
   type Members,
   type Node,
   type Run,
-} from '../../src/index.js';
-import { bearable, nodesInScope, restoringMs } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { comebackOf, comebackWords, evidenceOf, killForSure, NodeFault, type Findings } from '../shared/node-fault.js';
 
 /** The timeout for one membership change under other faults. Systems that start slowly get more time. */

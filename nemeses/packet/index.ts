@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { defineNemesis, type FaultEnd, type FaultKind, type LinkProbe } from '../../src/index.js';
+import { defineNemesis, type FaultEnd, type FaultKind, type LinkProbe } from '../../src/internal.js';
 import { ALL, LinkDisturbance, OF_LEADER, OF_ONE, ONE_WAY } from '../shared/link-disturbance.js';
 import { sumOf, type LinkChange, type Probes } from '../shared/link-evidence.js';
 

@@ -8,7 +8,7 @@ import {
   type LinkFault,
   type LinkName,
   type Run,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { changes, seenPassing, snapshot, sumOf, type Snapshot } from '../shared/link-evidence.js';
 import type { Course, CutStart } from './courses.js';
 import type { ChangingKind } from './kinds.js';

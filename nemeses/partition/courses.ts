@@ -1,5 +1,12 @@
 import { z } from 'zod';
-import { aimAtLeader, grudgeFaults, type FaultStart, type LinkFault, type Run, type Random } from '../../src/index.js';
+import {
+  aimAtLeader,
+  grudgeFaults,
+  type FaultStart,
+  type LinkFault,
+  type Random,
+  type Run,
+} from '../../src/internal.js';
 import { SHAPES, sidesOf } from './shapes.js';
 
 /** The parameters of a partition, in addition to its kind and node order. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { testClock } from '../../clusters/sim/testing/clock.js';
-import type { LinkFault, MessageHit } from '../../src/index.js';
+import type { LinkFault, MessageHit } from '../../src/internal.js';
 import { AtWork } from '../testing/run.js';
 import { stubRun } from '../testing/stub-run.js';
 import { partitionNemesis } from './index.js';

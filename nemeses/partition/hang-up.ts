@@ -1,6 +1,13 @@
 /** Accepts connections and closes them unanswered, as a port forwarder does while the server behind it restarts. */
-import type { AppliedFaults, FaultEnd, LinkFault, LinkName, MessageFault, Run } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import {
+  plural,
+  type AppliedFaults,
+  type FaultEnd,
+  type LinkFault,
+  type LinkName,
+  type MessageFault,
+  type Run,
+} from '../../src/internal.js';
 import { onceMet } from '../shared/link-evidence.js';
 import { OWNER } from './changing.js';
 

@@ -3,7 +3,9 @@ import {
   defineNemesis,
   grudgeFaults,
   grudgeRecord,
+  joinKind,
   messageOf,
+  nodesInScope,
   type AppliedFaults,
   type Fault,
   type FaultEnd,
@@ -11,8 +13,7 @@ import {
   type LinkFault,
   type LinkName,
   type Run,
-} from '../../src/index.js';
-import { joinKind, nodesInScope } from '../../src/internal.js';
+} from '../../src/internal.js';
 import {
   changes,
   onceMet,

@@ -1,5 +1,13 @@
-import { completeGrudge, minoritySize, oneWay, type FaultKind, type Grudge, type Run } from '../../src/index.js';
-import { knownGroups, type NodeGroups } from '../../src/internal.js';
+import {
+  completeGrudge,
+  knownGroups,
+  minoritySize,
+  oneWay,
+  type FaultKind,
+  type Grudge,
+  type NodeGroups,
+  type Run,
+} from '../../src/internal.js';
 import { chases, flaps, moves, swizzles, type CourseKind, type CutStart } from './courses.js';
 import { SHAPES, sidesOf, type Sides } from './shapes.js';
 

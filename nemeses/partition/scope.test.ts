@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { grudgeRecord, type Run } from '../../src/index.js';
+import { grudgeRecord, type Run } from '../../src/internal.js';
 import { cutOf, PARTITION_KINDS } from './kinds.js';
 
 const names = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7', 'n8'];

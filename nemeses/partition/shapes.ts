@@ -8,11 +8,13 @@ import {
   majoritiesRing,
   minoritySize,
   muteFirst,
+  nodesOutOfScope,
   oneWay,
+  shareOfEachTier,
+  tierOf,
   type Grudge,
   type Run,
-} from '../../src/index.js';
-import { nodesOutOfScope, shareOfEachTier, tierOf } from '../../src/internal.js';
+} from '../../src/internal.js';
 
 /** The nodes that take part in a cut. */
 export interface Sides {

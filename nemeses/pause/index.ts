@@ -1,4 +1,4 @@
-import { defineNemesis, messageOf, type FaultStart, type FaultValue, type Node } from '../../src/index.js';
+import { defineNemesis, messageOf, type FaultStart, type FaultValue, type Node } from '../../src/internal.js';
 import { NodeFault, targetKinds, type Findings } from '../shared/node-fault.js';
 
 const KINDS = targetKinds('Pauses');

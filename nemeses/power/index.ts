@@ -6,7 +6,7 @@ import {
   type Random,
   type Run,
   type UpdateStep,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { AT_POINT } from '../shared/downing.js';
 import { ALIVE, targetKinds } from '../shared/node-fault.js';
 import { PowerFault } from './power-fault.js';

@@ -1,5 +1,4 @@
-import type { PowerRecord } from '../../src/index.js';
-import { andList, holdsData, nameStep, plural } from '../../src/internal.js';
+import { andList, holdsData, nameStep, plural, type PowerRecord } from '../../src/internal.js';
 import type { ZeroedFile } from './zero-tail.js';
 
 /** Describes what a cut took back, such as "lost unsynced data of aof (14 writes, last synced 0.8 s before)". */

@@ -1,6 +1,7 @@
 import {
   FaultlineError,
   Random,
+  stretched,
   type FaultEnd,
   type FaultValue,
   type FileStep,
@@ -8,8 +9,7 @@ import {
   type PowerRecord,
   type UpdateStep,
   type WriteCache,
-} from '../../src/index.js';
-import { stretched } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { Downing, type DowningStart } from '../shared/downing.js';
 import { killForSure } from '../shared/node-fault.js';
 import { lossWords, zeroWords } from './loss-words.js';

@@ -1,4 +1,4 @@
-import type { PowerLoss, PowerRecord } from '../../src/index.js';
+import type { PowerLoss, PowerRecord } from '../../src/internal.js';
 
 /** The moments of a cut, in order, on the run's clock. */
 interface CutTimes {

@@ -1,6 +1,5 @@
 /** A file system may store the new size of a file before its data. After a power failure, the file ends in zeros. */
-import type { LostFile, Node, PowerLoss, Run, System } from '../../src/index.js';
-import { holdsData } from '../../src/internal.js';
+import { holdsData, type LostFile, type Node, type PowerLoss, type Run, type System } from '../../src/internal.js';
 import { killForSure } from '../shared/node-fault.js';
 
 /** How long a node's syncs hang before it is killed. */

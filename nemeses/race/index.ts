@@ -1,6 +1,12 @@
 import { z } from 'zod';
-import { defineNemesis, type FaultKind, type Nemesis } from '../../src/index.js';
-import { nodesInScope, STEERED, type RACE_KINDS } from '../../src/internal.js';
+import {
+  defineNemesis,
+  nodesInScope,
+  STEERED,
+  type FaultKind,
+  type Nemesis,
+  type RACE_KINDS,
+} from '../../src/internal.js';
 import { halfCaughtUp, halfRepaired, seesaw, staleAcks } from './logs.js';
 import { RaceFault, type Race } from './race.js';
 import { comeback, secondWinner, staleVotes, unheardWinner } from './votes.js';

@@ -1,6 +1,5 @@
 /* The moves from which the sequences are made. Each is one scene of the report. */
-import type { NodeStatus } from '../../src/index.js';
-import { claimsToLead, compareTerms, plural } from '../../src/internal.js';
+import { claimsToLead, compareTerms, plural, type NodeStatus } from '../../src/internal.js';
 import { among, from, named, star, to, without, type Links, type Nodes } from './links.js';
 import { Unsteered, type Stage } from './stage.js';
 

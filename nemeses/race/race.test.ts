@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { simProvider } from '../../clusters/sim/index.js';
-import { Random, type LinkFault, type Run, type Scope } from '../../src/index.js';
-import { raceIn, scopedRun } from '../../src/internal.js';
+import { raceIn, Random, scopedRun, type LinkFault, type Run, type Scope } from '../../src/internal.js';
 import { raceNemesis } from './index.js';
 import { RaceFault } from './race.js';
 import { secondWinner } from './votes.js';

@@ -8,7 +8,7 @@ import {
   type FaultStart,
   type FaultValue,
   type Run,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { seenPassing } from '../shared/link-evidence.js';
 import { named, type Nodes } from './links.js';
 import { leads } from './moves.js';

@@ -1,14 +1,18 @@
 import {
+  heeding,
+  nodesInScope,
   NS_PER_MS,
   releaseNode,
   reserveNode,
   startLimitMs,
+  stretched,
   type LinkFault,
   type Node,
   type NodeStatus,
+  type RaceRecord,
+  type RaceScene,
   type Run,
-} from '../../src/index.js';
-import { heeding, nodesInScope, stretched, type RaceRecord, type RaceScene } from '../../src/internal.js';
+} from '../../src/internal.js';
 import type { Links, Nodes } from './links.js';
 
 export const OWNER = 'nemesis/race';

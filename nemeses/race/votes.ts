@@ -1,5 +1,5 @@
 /* Sequences that test what nodes remember of their votes and terms. */
-import type { NodeStatus } from '../../src/index.js';
+import type { NodeStatus } from '../../src/internal.js';
 import { among, from, named, star, to, without, type Nodes } from './links.js';
 import { elect, favor, feed, kill, leads, newer, restart, termOf, trip } from './moves.js';
 import type { Race } from './race.js';

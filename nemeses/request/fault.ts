@@ -1,5 +1,6 @@
 import {
   NS_PER_S,
+  plural,
   type Fault,
   type FaultEnd,
   type FaultValue,
@@ -8,8 +9,7 @@ import {
   type MessageFault,
   type MessageHit,
   type Run,
-} from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { ALL, linksInScope } from '../shared/link-disturbance.js';
 import { changes, linkKey, onceMet, seenPassing, snapshot } from '../shared/link-evidence.js';
 import { recordedHits } from '../shared/recorded-hits.js';

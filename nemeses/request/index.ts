@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { defineNemesis, type MessageFault, type Random } from '../../src/index.js';
+import { defineNemesis, type MessageFault, type Random } from '../../src/internal.js';
 import { RequestFault } from './fault.js';
 
 const SHARES = [0.1, 0.05, 0.025] as const;

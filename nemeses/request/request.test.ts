@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { LinkFault, MessageHit, Run } from '../../src/index.js';
+import type { LinkFault, MessageHit, Run } from '../../src/internal.js';
 import { AtWork } from '../testing/run.js';
 import { nodesFrom, SHARDED, stubRun } from '../testing/stub-run.js';
 import { requestNemesis } from './index.js';

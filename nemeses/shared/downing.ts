@@ -1,9 +1,14 @@
 import { z } from 'zod';
 import {
+  callOff,
+  crashPointSchema,
   defineNemesis,
   FaultlineError,
   messageOf,
+  Obstacle,
   releaseNode,
+  SPARED,
+  startWaitMs,
   waitUntil,
   whySilent,
   type FaultKind,
@@ -13,8 +18,7 @@ import {
   type Node,
   type Run,
   type TargetRule,
-} from '../../src/index.js';
-import { callOff, crashPointSchema, Obstacle, SPARED, startWaitMs } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { ALIVE, NodeFault, targetKinds, type Findings } from './node-fault.js';
 
 /** What a round of crash points adds to the start of a fault. */

@@ -1,6 +1,7 @@
 import {
   aimAtLeader,
   messageOf,
+  nodesOutOfScope,
   type Fault,
   type FaultEnd,
   type FaultKind,
@@ -9,8 +10,7 @@ import {
   type LinkFault,
   type LinkName,
   type Run,
-} from '../../src/index.js';
-import { nodesOutOfScope } from '../../src/internal.js';
+} from '../../src/internal.js';
 import {
   changes,
   onceMet,

@@ -6,7 +6,7 @@ import {
   type LinkProbe,
   type LinkStats,
   type Run,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 
 /** The change in a link's counters between two snapshots. */
 export type LinkChange = LinkName & Pick<LinkStats, Counter>;

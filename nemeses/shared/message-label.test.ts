@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { MessageHit } from '../../src/index.js';
+import type { MessageHit } from '../../src/internal.js';
 import { labelOf } from './message-label.js';
 
 const label = (head: string, more: Partial<MessageHit> = {}) =>

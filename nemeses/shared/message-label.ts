@@ -1,6 +1,5 @@
 /** Names the sort of a message. Labels are stored and shared, so anything that may be a secret or data is left out. */
-import type { MessageHit } from '../../src/index.js';
-import { END_TRANSACTION } from '../../src/internal.js';
+import { END_TRANSACTION, type MessageHit } from '../../src/internal.js';
 
 const MAX_SORT_LENGTH = 40;
 

@@ -1,4 +1,5 @@
 import {
+  callOff,
   chooseTargets,
   FaultlineError,
   heeding,
@@ -19,8 +20,7 @@ import {
   type ProgramState,
   type Run,
   type TargetRule,
-} from '../../src/index.js';
-import { callOff } from '../../src/internal.js';
+} from '../../src/internal.js';
 
 /** The target sets for process faults. Faults that break the quorum are shorter, or the run would show very little. */
 const TARGET_KINDS = {

@@ -1,5 +1,4 @@
-import { NS_PER_MS, type MessageHit } from '../../src/index.js';
-import type { RecordedHit } from '../../src/internal.js';
+import { NS_PER_MS, type MessageHit, type RecordedHit } from '../../src/internal.js';
 import { labelOf } from './message-label.js';
 
 /** The most hits that one fault records. The evidence counts all. */

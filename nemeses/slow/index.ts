@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type Random, defineNemesis, type FaultEnd, type LinkProbe } from '../../src/index.js';
+import { defineNemesis, type FaultEnd, type LinkProbe, type Random } from '../../src/internal.js';
 import { ALL, LinkDisturbance, OF_LEADER, OF_ONE, ONE_WAY, TO_LEADER } from '../shared/link-disturbance.js';
 import { sumOf, type LinkChange, type Probes } from '../shared/link-evidence.js';
 

@@ -1,4 +1,4 @@
-import type { Node, Run } from '../../src/index.js';
+import type { Node, Run } from '../../src/internal.js';
 import { downingNemesis } from '../shared/downing.js';
 
 const mayEvict = ({ cluster }: Run): boolean => cluster.nodes.some((node) => node.evict !== undefined);

@@ -18,7 +18,7 @@ import {
   type Run,
   type RunningNemesis,
   type System,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { localProvider } from '../../clusters/local/index.js';
 
 const GOSSIP = fileURLToPath(new URL('gossip.mjs', import.meta.url));

@@ -1,5 +1,12 @@
-import { realClock, type NodeSignal, type ProgramState, type Run, type Tier } from '../../src/index.js';
-import { rememberGroups, tierOf } from '../../src/internal.js';
+import {
+  realClock,
+  rememberGroups,
+  tierOf,
+  type NodeSignal,
+  type ProgramState,
+  type Run,
+  type Tier,
+} from '../../src/internal.js';
 
 /** A node without a program or files. */
 class StubNode {

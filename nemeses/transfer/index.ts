@@ -1,6 +1,7 @@
 import {
   defineNemesis,
   messageOf,
+  stretched,
   waitUntil,
   whoLeads,
   type Fault,
@@ -8,8 +9,7 @@ import {
   type FaultStart,
   type FaultValue,
   type Run,
-} from '../../src/index.js';
-import { stretched } from '../../src/internal.js';
+} from '../../src/internal.js';
 
 /** How long to wait for a leader. */
 const LEADS_MS = 3000;

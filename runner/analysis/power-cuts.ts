@@ -74,7 +74,7 @@ export interface NodeCut extends Pick<
   readonly files: readonly CutFile[];
   /** Like `changed` of a file, for `names`. */
   readonly namesChanged: number;
-  /** No unsynced change of a path is later than this. Older runs did not record it. */
+  /** No unsynced change of a path is later than this. It has only the paths for which the run recorded that. */
   readonly lastChanged: ReadonlyMap<string, number>;
   /** Undefined if the run did not record them. */
   readonly durable: readonly DurableCutFile[] | undefined;

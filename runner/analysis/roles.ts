@@ -13,7 +13,7 @@ export interface RoleSpan extends Role {
   readonly to: number;
 }
 
-/** The changes that the monitor has noted, in order. Simulations and the runs of older versions have none. */
+/** The changes that the monitor has noted, in order. A history may have none, as that of a simulation. */
 export function notedRoles(notes: readonly Op[]): readonly RoleChange[] {
   const claims = new Map<string, ClaimNote & { readonly time: number }>();
   return notes.flatMap((op) => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckResult } from '../../src/index.js';
+import type { CheckResult } from '../../src/internal.js';
 import { run, scratchFolder } from '../../tests/command.js';
 
 type Event = readonly [process: number, type: string, f: string, value?: number | string | undefined];

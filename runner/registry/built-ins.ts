@@ -14,7 +14,7 @@ import type {
   Nemesis,
   System,
   Workload,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 
 export { followersChecker } from '../../checkers/log/followers.js';
 export { logFollowers } from '../../workloads/log/followers.js';

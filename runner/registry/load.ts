@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { extname, resolve } from 'node:path';
 import { FaultlineError, messageOf } from '../../src/errors.js';
-import { importFenced, type Role } from '../../src/fence/client-code.js';
+import { importFenced, type Role } from '../shared/fence/client-code.js';
 import { exemptMethods } from './exempt-methods.js';
 import { importModule } from './import-module.js';
 import { kindOf, type PluginKind, type PluginKinds } from '../../src/plugin/kinds.js';

@@ -125,6 +125,7 @@ describe('a defined system', () => {
     [{ ...mydb, needs: ['address'] }, 'needs.0 is invalid: "address" is not a capability'],
     [{ ...mydb, privateFolders: ['tmp'] }, 'privateFolders.0 is invalid: expected an absolute path'],
     [{ ...mydb, privateFolders: ['/tmp/..'] }, 'privateFolders.0 is invalid: expected an absolute path'],
+    [{ ...mydb, unbearable: { 'disk truncate': 'no checksums' } }, 'unbearable.disk truncate is invalid'],
     [{ ...mydb, workloads: [] }, 'system "mydb": workloads is invalid'],
     [{ ...mydb, options: { limit: null } }, 'system "mydb": the option limit has the default null'],
   ])('is rejected by name if a part is invalid', (draft, message) => {

@@ -14,7 +14,7 @@ export interface ReportedRun {
   readonly name: string;
   /** The entry of a suite that it belongs to. */
   readonly entry?: string;
-  /** The system and the load. Absent in the records of older versions. */
+  /** The system and the load, if the record names them. */
   readonly tested?: string;
   readonly verdict: RunVerdict;
   /** The expected verdict. It differs from `valid` if the run must find a known bug. */

@@ -13,7 +13,7 @@ interface Run {
 
 /**
  * The faults that took effect in none of the runs. A run that must find a planted bug tests other code, and does not
- * count. Undefined if no run says what it has played, as with simulations and the runs of older versions.
+ * count. Undefined if no run says what it has played, as with simulations.
  */
 export function unplayedFaults(runs: readonly Run[]): readonly UnplayedFault[] | undefined {
   const telling = runs.filter(({ played, expected = 'valid' }) => played !== undefined && expected === 'valid');

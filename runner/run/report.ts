@@ -112,7 +112,6 @@ export function workloadIntroduction(target: Target, plan: StoredPlan, runId: st
     ...(plan.hasFollowers === true ? ['Beside it, a follower at each node watches a log of changes.'] : []),
     faultsLine(plan),
     ...linksLines(plan),
-    ...(plan.tiersNote === undefined ? [] : [`tiers: none, because ${plan.tiersNote}`]),
     ...target.describe(plan, runId),
     ...scheduleLines(plan),
     ...fewerClientsLines(plan, target.traits),

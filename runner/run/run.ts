@@ -309,7 +309,7 @@ function createRun(
   const original: StoredRun = { format: 1, id, ...facts };
   const run = hideInRecord(original);
   folder.writeJson(FILES.run, revealsSecrets === true ? withoutPossibleTokens(run) : run);
-  folder.writeJson(FILES.plan, publicPlan(plan));
+  folder.writePlan(publicPlan(plan));
 
   const dir = relative(resolve(root), folder.dir);
   const log = (message: string): void =>

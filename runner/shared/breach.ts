@@ -2,7 +2,7 @@ import type { Cluster } from '../../src/control/cluster.js';
 import { hasDisposableData, isAddressedByUser, ownershipOf } from '../../src/control/ownership.js';
 import type { ClusterProvider } from '../../src/control/provider.js';
 import { hasClientFiles } from '../../src/fence/callers.js';
-import { withinFence } from '../../src/fence/client-code.js';
+import { withinFence } from './fence/client-code.js';
 import { clientFence, isBreach } from '../../src/fence/client-fence.js';
 import { reachOfRun } from '../../src/fence/reach.js';
 

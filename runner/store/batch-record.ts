@@ -33,7 +33,7 @@ export type ReportedTest = z.infer<typeof testSchema>;
 const recordedRunSchema = z.object({
   name: z.string(),
   entry: z.string().exactOptional(),
-  /** The system and the load. Absent in the records of older versions. */
+  /** The system and the load, if they are known. */
   tested: z.string().exactOptional(),
   verdict: z.enum(['valid', 'invalid', 'stuck', 'unknown', 'crashed', 'interrupted']),
   expected: z.enum(['valid', 'invalid', 'stuck']),

@@ -14,7 +14,7 @@ export interface EarlierRun {
   readonly isIntact: boolean;
 }
 
-/** Reads run.json and results.json as far as possible, with a warning if one is damaged or from another version. */
+/** Reads run.json and results.json as far as possible, with a warning if one is damaged or too new. */
 export function earlierRun(folder: RunFolder, context: CliContext): EarlierRun {
   let isIntact = true;
   const attempt = <T>(read: () => T): T | undefined => {

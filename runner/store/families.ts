@@ -1,6 +1,6 @@
 /** The families of rounds in a stored plan. `runner/run/plan/families.ts` decides which ones a run gets. */
 import { z } from 'zod';
-import { forHiddenShard, PROBE, type Round } from './rounds.js';
+import { PROBE, type Round } from './rounds.js';
 
 /** The schedule that owes every sequence. */
 export const COMPLETE = 'complete';
@@ -36,24 +36,23 @@ export interface Family extends StoredFamily {
 interface PlannedRounds {
   readonly rounds?: readonly Round[];
   readonly families?: readonly StoredFamily[];
-  readonly shardRounds?: readonly Round[];
   readonly timeMs: number;
   readonly leastTimeMs?: number;
 }
 
-/** Versions before 0.34 extended a load without --time by up to this factor, apart from the rounds for shards. */
-const OLD_EXTENSION = 1.5;
-/** They gave the shards this much time, but at most a quarter of --time. */
-const OLD_SHARDS_MS = { reported: 120_000, hidden: 30_000 };
-const OLD_HIDDEN_SHARE = 0.3;
+/** The run owes the rounds of a plain list until they have taken this multiple of the planned time. */
+const LIST_EXTENSION = 1.5;
 
+/** The families of a plan with their rounds. Rounds without a family are a plain list, which is played in order. */
 export function familiesOf(plan: PlannedRounds): readonly Family[] {
   const { rounds = [], families = [] } = plan;
-  if (rounds[0]?.family === undefined) return [...listFamilies(plan), ...oldShardFamilies(plan)];
-  return families.map((family) => ({ ...family, rounds: rounds.filter((round) => round.family === family.name) }));
+  const roundsOf = (name?: string): readonly Round[] => rounds.filter(({ family }) => family === name);
+  const named = families.map((family) => ({ ...family, rounds: roundsOf(family.name) }));
+  if (rounds[0]?.family !== undefined) return named;
+  return [...listFamilies({ ...plan, rounds: roundsOf(undefined) }), ...named.filter((one) => one.rounds.length > 0)];
 }
 
-/** A plain list of rounds is played in order. Shrinking, simulated races and older versions make such plans. */
+/** Shrinking and simulated races make plain lists. */
 function listFamilies({ rounds = [], timeMs, leastTimeMs }: PlannedRounds): readonly Family[] {
   const probe = rounds.slice(0, 1).filter(({ sequence }) => sequence === PROBE);
   const list = owedFamily('rounds', rounds.slice(probe.length), PRIORITY.usual);
@@ -61,25 +60,8 @@ function listFamilies({ rounds = [], timeMs, leastTimeMs }: PlannedRounds): read
   return [
     { ...owedFamily('probe', probe, PRIORITY.probe), where: 'leader' },
     // When the list starts over, the probe is an ordinary round.
-    { ...list, rounds: [...list.rounds, ...probe], budgetMs: OLD_EXTENSION * timeMs },
+    { ...list, rounds: [...list.rounds, ...probe], budgetMs: LIST_EXTENSION * timeMs },
     { ...owedFamily('blind-probe', probe, cutsPriority), where: 'each-minority' },
-  ];
-}
-
-function oldShardFamilies({ shardRounds, timeMs, leastTimeMs }: PlannedRounds): readonly Family[] {
-  if (shardRounds === undefined) return [];
-  const mostMs = leastTimeMs === undefined ? timeMs / 4 : Infinity;
-  const reported = owedFamily('shards', shardRounds, PRIORITY.eachPart);
-  const hidden = owedFamily('hidden-shards', shardRounds.map(forHiddenShard), PRIORITY.usual);
-  return [
-    { ...reported, where: 'each-group', budgetMs: Math.min(mostMs, OLD_SHARDS_MS.reported) },
-    {
-      ...hidden,
-      where: 'each-node',
-      share: OLD_HIDDEN_SHARE,
-      isCapped: true,
-      budgetMs: Math.min(mostMs, OLD_SHARDS_MS.hidden),
-    },
   ];
 }
 

@@ -49,10 +49,9 @@ const whenSchema = z.object({
 
 /**
  * `follower`: neither the leader nor a target of an earlier step. `same` and `others`: the targets of another step, or
- * all other nodes. `rest`: nodes that no step has hit. `front`: nodes that have clients. `arbiter`: only in older
- * plans, and the same as `any`, because a minority takes nodes of each tier anyway.
+ * all other nodes. `rest`: nodes that no step has hit. `front`: nodes that have clients.
  */
-const aimSchema = z.enum(['leader', 'follower', 'same', 'others', 'rest', 'front', 'arbiter', 'any']);
+const aimSchema = z.enum(['leader', 'follower', 'same', 'others', 'rest', 'front', 'any']);
 
 /** One fault of a round. Steps that overlap need different nemeses. */
 const stepSchema = z.object({

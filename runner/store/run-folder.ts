@@ -15,8 +15,8 @@ import {
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { FaultlineError, messageOf } from '../../src/errors.js';
 import { shellWord } from '../shared/text.js';
-import { anyResultsSchema } from './older-results.js';
-import { planSchema, runSchema, type StoredPlan, type StoredResults, type StoredRun } from './schema.js';
+import { currentPlan, currentResults, planFileSchema, resultsFileSchema } from './migrate.js';
+import { runSchema, type StoredPlan, type StoredResults, type StoredRun } from './schema.js';
 import { readStored } from './stored-json.js';
 import { returnToSudoUser } from './sudo.js';
 
@@ -40,7 +40,7 @@ export interface NewRun {
   readonly isLatest?: boolean | undefined;
 }
 
-/** The folder of one stored run. Files are created once and never replaced. */
+/** The folder of one stored run. Files are created once and never replaced, so they are migrated as they are read. */
 export class RunFolder {
   readonly dir: string;
 
@@ -120,9 +120,16 @@ export class RunFolder {
     this.write(name, `${JSON.stringify(value, null, 2)}\n`);
   }
 
+  /** A run whose system did not start had no nodes and no faults, so its file says nothing about their properties. */
+  writePlan(plan: StoredPlan): void {
+    const { ownership: _ownership, nemesisTraits: _traits, ...placeholders } = plan;
+    this.writeJson(FILES.plan, plan.unstarted === true ? placeholders : plan);
+  }
+
   plan(): StoredPlan {
     const command = `faultline check ${shellWord(this.path(FILES.history))} --model MODEL`;
-    return readStored(this.path(FILES.plan), planSchema, `You can still check its history: ${command}`);
+    const instead = `You can still check its history: ${command}`;
+    return currentPlan(readStored(this.path(FILES.plan), planFileSchema, instead));
   }
 
   /** The plan, to check the run or repeat it alone. Throws FaultlineError (usage) if it has only placeholders. */
@@ -140,11 +147,8 @@ export class RunFolder {
   }
 
   results(): StoredResults {
-    return readStored(
-      this.path(FILES.results),
-      anyResultsSchema,
-      'faultline check can judge the run without this file.',
-    );
+    const instead = 'faultline check can judge the run without this file.';
+    return currentResults(readStored(this.path(FILES.results), resultsFileSchema, instead), () => this.plan());
   }
 }
 

@@ -2,6 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { OWN_NODES } from '../../src/control/ownership.js';
+import { USUAL_TRAITS } from '../../src/history/harm.js';
 import { FILES, RunFolder } from './run-folder.js';
 import { addToIndex, INDEX_FILE, storedRuns } from './run-index.js';
 import { rowOf, verdictWord } from './run-row.js';
@@ -15,9 +17,11 @@ const PLAN: StoredPlan = {
   systemOptions: {},
   bugs: [],
   cluster: 'local',
+  ownership: OWN_NODES,
   nodes: 5,
   workload: 'register',
   nemeses: ['kill'],
+  nemesisTraits: USUAL_TRAITS,
   timeMs: 1000,
   concurrency: 10,
   rate: 100,
@@ -42,6 +46,7 @@ const RESULTS: StoredResults = {
   kind: 'liveness',
   headline: 'Safe but stuck.',
   checkers: [],
+  livenessBoundMs: 15_000,
   events: 4,
   faults: [],
   leaderChanges: 0,

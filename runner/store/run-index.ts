@@ -12,6 +12,7 @@ import {
 import { join } from 'node:path';
 import { hintOf, messageOf } from '../../src/errors.js';
 import { hideInRecord } from '../../src/secrets/hide.js';
+import { currentRow } from './migrate.js';
 import { isRunFolder, RunFolder } from './run-folder.js';
 import { byStart, rowOf, runRowSchema, type RunRow } from './run-row.js';
 
@@ -74,8 +75,8 @@ export interface StoredRuns {
 }
 
 /**
- * Returns all runs stored in a results folder. Runs that are missing from the index, because they are unfinished or
- * from an older version, are read from their files.
+ * Returns all runs stored in a results folder. Runs that are missing from the index, such as unfinished ones, are read
+ * from their files.
  */
 export function storedRuns(root: string, known: ReadonlyMap<string, RunRow> = readIndex(root)): StoredRuns {
   const damaged: DamagedRun[] = [];
@@ -112,12 +113,16 @@ export function indexLines(root: string, field?: string): readonly IndexLine[] {
   return field === undefined ? lines : lines.filter((line) => field in line);
 }
 
-/** Parses a part of the index, which must start at the beginning of a line. */
-export function parseRows(bytes: Buffer): readonly RunRow[] {
+/**
+ * Parses a part of the index, which must start at the beginning of a line. With `root`, a row that does not say how
+ * long its load was is completed from its run's files, which takes time.
+ */
+export function parseRows(bytes: Buffer, root?: string): readonly RunRow[] {
+  const reread = (dir: string) => (root === undefined ? undefined : rowFromFiles(root, dir, []));
   const rows: RunRow[] = [];
   for (const line of parseLines(bytes)) {
     const row = (line.format ?? 1) === INDEX_FORMAT ? runRowSchema.safeParse(line).data : undefined;
-    if (row !== undefined) rows.push(row);
+    if (row !== undefined) rows.push(currentRow(row, reread));
   }
   return rows;
 }

@@ -20,7 +20,7 @@ export const runRowSchema = z.object({
   kind: z.enum(['safety', 'liveness', 'coverage']).exactOptional(),
   /** The run was interrupted, so its verdict carries little weight. */
   interrupted: z.boolean().exactOptional(),
-  /** An error ended the run; the headline names it. The verdict is `unfinished`, which older versions can read. */
+  /** An error ended the run; the headline names it. The verdict is then `unfinished`. */
   crashed: z.boolean().exactOptional(),
   headline: z.string(),
   /** The headline with the user's names for the nodes, if that differs. */

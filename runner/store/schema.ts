@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Instance } from '../../src/control/deployment.js';
-import { ownershipOf, ownershipSchema, type Ownership } from '../../src/control/ownership.js';
+import { ownershipSchema } from '../../src/control/ownership.js';
 import { RESOURCES } from '../../src/history/notes.js';
 import { PLAN_FIELDS } from '../../src/options/test-options.js';
 import { checkResultSchema } from '../../src/plugin/check-result.js';
@@ -97,8 +97,6 @@ export const planSchema = z.object({
   compactsAfter: z.number().exactOptional(),
   /** Those of `members`, `compact` and `transfer` that the client file lacks, and that the run could have used. */
   missingExports: z.array(z.string()).exactOptional(),
-  /** The rounds for each shard, in the plans of versions before 0.34. */
-  shardRounds: z.array(roundSchema).exactOptional(),
   /** Why the rounds cannot steer elections, followed by what would help. */
   racesNote: z.string().exactOptional(),
   /** The same for crash points. */
@@ -106,21 +104,19 @@ export const planSchema = z.object({
   deployed: deployedSchema.exactOptional(),
   /** Set if the client file starts the nodes. `spared` has the kinds of fault that the options would have to name. */
   ownNodes: z.object({ spared: z.array(z.string()) }).exactOptional(),
-  /** Whose the nodes are. Absent in runs of older versions, so ask `ownershipIn`. */
-  ownership: ownershipSchema.exactOptional(),
+  /** Whose the nodes are. */
+  ownership: ownershipSchema,
   /** The tiers that an adapter declares. Ask `tiersOf`, which also knows those of a deployment. */
   tiers: z.array(tierSchema).readonly().exactOptional(),
-  /** Why the adapter's function `tier` was ignored. */
-  tiersNote: z.string().exactOptional(),
   /** The deployment did not start, so nothing was planned: the nodes, workload and times are placeholders. */
   unstarted: z.boolean().exactOptional(),
   systemOptions: z.record(z.string(), z.unknown()),
   workload: z.string(),
   nemeses: z.array(z.string()),
-  /** Why each nemesis that default runs cannot use here is missing. Absent in simulations and in older runs. */
+  /** Why each nemesis that default runs cannot use here is missing. Absent in simulations. */
   leftOut: z.record(z.string(), z.string()).exactOptional(),
-  /** The capabilities that each nemesis needs, and how reports name its faults. Absent in runs of older versions. */
-  nemesisTraits: z.record(z.string(), traitsSchema).exactOptional(),
+  /** The capabilities that each nemesis needs, and how reports name its faults. */
+  nemesisTraits: z.record(z.string(), traitsSchema),
   /** The administrative calls of the run. They are no faults, so `nemeses` does not list them. */
   admin: z
     .object({
@@ -189,7 +185,7 @@ export const planSchema = z.object({
   calmMs: z.number().exactOptional(),
   /** A higher rate for the start of the load. */
   burst: z.object({ rate: z.number().positive(), ms: z.number() }).exactOptional(),
-  /** Absent in runs without faults, and in those of older versions, whose verdict did not require a failover. */
+  /** What is known about failovers. If absent, as in a run without faults, the verdict requires none. */
   timing: timingSchema.exactOptional(),
   /** Whether the user named the nemeses, so that the verdict requires an effect of each. */
   namesNemeses: z.boolean().exactOptional(),
@@ -297,7 +293,7 @@ export const resultsSchema = z.object({
       maxMs: z.number().nullable(),
     }),
   ),
-  /** The successful operations that may change data. Absent in runs of older versions. */
+  /** The successful operations that may change data, if they were counted. */
   acknowledgedWrites: z.int().exactOptional(),
   /** Key figures for comparing runs. A figure is null if there was nothing to measure. */
   figures: z
@@ -315,8 +311,8 @@ export const resultsSchema = z.object({
     .exactOptional(),
   /** How many rounds began with a burst of load, and the rates of successful operations that their faults met. */
   bursts: z.object({ count: z.int(), medianOkPerSecond: z.number(), mostOkPerSecond: z.number() }).exactOptional(),
-  /** The time after healing within which the system had to recover. Absent in runs of older versions. */
-  livenessBoundMs: z.number().exactOptional(),
+  /** The time after healing within which the system had to recover. */
+  livenessBoundMs: z.number(),
   /** Number of events in the history. */
   events: z.int(),
   faults: z.array(
@@ -408,11 +404,6 @@ export type StoredResults = z.infer<typeof resultsSchema>;
 export type StoredChecker = z.infer<typeof checkerSchema>;
 export type StoredAnomaly = StoredChecker['anomalies'][number];
 export type StoredFault = StoredResults['faults'][number];
-
-/** Whose the nodes of a run are. */
-export function ownershipIn({ cluster, ownership, deployed }: StoredPlan): Ownership {
-  return ownershipOf({ provider: cluster, ownership }, deployed?.deployment);
-}
 
 /** What n1, n2 and so on stand for. Undefined if they have no other names. */
 export function instancesOf({ deployed }: StoredPlan): readonly Instance[] | undefined {

@@ -281,8 +281,8 @@ export interface Cluster extends AsyncDisposable {
   /** The name of the provider, as given to `--cluster`. */
   readonly provider: string;
   /**
-   * Whose the nodes are, if the provider declares that: `processes` is `ours`, `borrowed` or `out-of-reach`, and `data`
-   * is `disposable` or `users`. The run sets it.
+   * Whose the nodes are: `processes` is `ours`, `borrowed` or `out-of-reach`, and `data` is `disposable` or `users`.
+   * The run sets it to what the provider declares.
    */
   readonly ownership?: Ownership;
   /** All nodes, in order, whether or not their programs are running. */

@@ -192,7 +192,7 @@ export interface ServiceChoice {
   readonly nodes?: readonly string[];
   /** Services that get faults like the nodes, but no clients. */
   readonly withoutClients?: readonly string[];
-  /** The services of each tier. It is ignored unless it names only services, and each of them once. */
+  /** The services of each tier. No service may be in two of them. */
   readonly tiers?: Readonly<Record<string, readonly string[]>>;
   /** The port for clients, inside the containers. */
   readonly port?: number;

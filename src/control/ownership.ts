@@ -25,21 +25,14 @@ export const BORROWED_NODES: Ownership = { processes: 'borrowed', data: 'users' 
 /** Servers of which faultline has only the addresses. */
 export const REMOTE_NODES: Ownership = { processes: 'out-of-reach', data: 'users' };
 
-/** A cluster, or what a plan or a provider says about one. */
+/** A cluster, or what a plan says about one. */
 export interface Owned {
-  readonly provider: string;
   readonly ownership?: Ownership | undefined;
 }
 
-/**
- * Returns whose the nodes of a cluster are. Older plans and plug-ins do not say, so their provider's name decides. No
- * other code may draw that conclusion from a name.
- */
-export function ownershipOf({ provider, ownership }: Owned, deployment?: Pick<Deployment, 'start'>): Ownership {
-  if (ownership !== undefined) return ownership;
-  if (provider === 'attach' || provider === 'kube') return BORROWED_NODES;
-  if (provider !== 'at') return OWN_NODES;
-  return deployment?.start === undefined ? REMOTE_NODES : { ...REMOTE_NODES, processes: 'ours' };
+/** Returns whose the nodes of a cluster are. Unless it says otherwise, they exist only for the run. */
+export function ownershipOf({ ownership = OWN_NODES }: Owned): Ownership {
+  return ownership;
 }
 
 /** Whether everything that a run writes to these nodes is removed with them. */
@@ -68,7 +61,7 @@ export function declaredOwnership(provider: Declaring, deployment?: Deployment):
   });
 }
 
-/** Gives a new cluster what its provider has declared. It is changed in place, because it may be a class instance. */
-export function withOwnership<T extends Owned>(cluster: T, ownership: Ownership | undefined): T {
-  return ownership === undefined ? cluster : Object.assign(cluster, { ownership });
+/** Says in a new cluster whose its nodes are. It is changed in place, because it may be a class instance. */
+export function withOwnership<T extends Owned>(cluster: T, ownership: Ownership): T {
+  return Object.assign(cluster, { ownership });
 }

@@ -1,12 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import {
-  andThen,
   any,
   clients,
   concat,
   cycle,
   delay,
-  flipFlop,
   fromIterable,
   limit,
   mix,
@@ -51,10 +49,9 @@ describe('order', () => {
     expect(times(concat(...ops('a', 'b', 'c')))).toEqual([0, 0, 0]);
   });
 
-  it('phases and andThen wait for completions', () => {
+  it('phases wait for completions', () => {
     expect(times(phases(concat(...ops('a', 'b')), { f: 'c' }))).toEqual([0, 0, 1]);
-    expect(times(andThen(r, r))).toEqual([0, 1]);
-    expect(times(andThen(r, r), { model: () => ({ type: 'info', latencyMs: 9 }) })).toEqual([0, 9]);
+    expect(times(phases(r, r), { model: () => ({ type: 'info', latencyMs: 9 }) })).toEqual([0, 9]);
   });
 
   it('synchronize waits for its own threads only', () => {
@@ -70,10 +67,6 @@ describe('order', () => {
     expect(new Set(invocations(repeat(drawn, 20)).map((op) => op.value)).size).toBe(20);
     expect(new Set(invocations(cycle(limit(2, drawn), 10)).map((op) => op.value)).size).toBe(20);
     expect(fs(cycle(concat()))).toEqual([]);
-  });
-
-  it('flipFlop alternates until one source is exhausted', () => {
-    expect(fs(flipFlop(repeat({ f: 'a' }), repeat({ f: 'b' }, 2)))).toEqual(['a', 'b', 'a', 'b', 'a']);
   });
 
   it('limit stops at its count or at the end of the source', () => {

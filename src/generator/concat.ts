@@ -80,14 +80,6 @@ export function phases(...sources: readonly Source[]): Generator {
   return concat(...sources.map(synchronize));
 }
 
-/**
- * Runs `first`, waits for its operations to complete, then runs `second`. It is not named `then` because a module with
- * that export could not be awaited.
- */
-export function andThen(first: Source, second: Source): Generator {
-  return concat(first, synchronize(second));
-}
-
 class Synchronize implements Generator {
   constructor(private readonly child: Generator) {}
 

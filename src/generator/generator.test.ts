@@ -4,11 +4,9 @@ import {
   any,
   clients,
   concat,
-  concurrentKeys,
   delay,
   limit,
   mix,
-  nemeses,
   repeat,
   reserve,
   stagger,
@@ -18,7 +16,7 @@ import {
   type SimulationOptions,
   type Source,
 } from './index.js';
-import { MS, r, drawn, run, invocations, chance } from './testing/run.js';
+import { MS, r, drawn, nemeses, run, invocations, chance } from './testing/run.js';
 import { terminating } from './testing/arbitrary.js';
 
 describe('every generator', () => {
@@ -35,12 +33,6 @@ describe('every generator', () => {
           c,
         ),
       ),
-    },
-    {
-      weight: 1,
-      arbitrary: fc
-        .tuple(fc.integer({ min: 1, max: 3 }), terminating)
-        .map(([threads, child]) => clients(concurrentKeys(threads, ['k', 'l', 'm'], () => child))),
     },
     {
       weight: 1,

@@ -32,7 +32,6 @@
  *     any(clients(ops), onNemesis('partition', faults))  side by side, each on its own threads
  *     reserve([[2, writes], [1, cas]], reads)            two threads write, one does cas, all others read
  *     eachThread({ f: 'read' })                          every thread reads once
- *     concurrentKeys(3, keys, (key) => limit(50, ops))   groups of three threads, 50 operations per key
  *
  * There are two ways to sequence generators. `concat(a, b)` starts b as soon as a is exhausted, while a's last
  * operations may still be in progress. `phases(a, b)` waits for them to complete:
@@ -59,30 +58,17 @@
 export type { Generator, GeneratorContext, Next, OpDraft, ThreadId, ThreadPredicate } from './types.js';
 export { fromFunction, lift, op, type OpFunction, type OpSpec, type Source } from './source.js';
 export { ask, assign, pending, soonest, tell, tellAll, type AssignedDraft, type Branch, type Soonest } from './ask.js';
-export { concat, fromArray, fromIterable, andThen, phases, synchronize } from './concat.js';
+export { concat, fromArray, fromIterable, phases, synchronize } from './concat.js';
 export { cycle, repeat } from './cycle.js';
-export { limit, processLimit, timeLimit } from './limit.js';
+export { limit, timeLimit } from './limit.js';
 export { delay, stagger, sleep } from './pace.js';
-export { mix, flipFlop } from './mix.js';
+export { mix } from './mix.js';
 export { any } from './any.js';
-export { filter } from './filter.js';
-export { map } from './map.js';
-export {
-  clients,
-  isClientThread,
-  isNemesisThread,
-  nemeses,
-  nemesisThread,
-  onNemesis,
-  onProcesses,
-  onThreads,
-} from './route.js';
+export { clients, isClientThread, nemesisThread, onNemesis, onThreads } from './route.js';
 export { reserve } from './reserve.js';
-export { eachProcess, eachThread } from './each.js';
+export { eachThread } from './each.js';
 export { untilOk } from './until-ok.js';
 export { onUpdate, withState } from './state.js';
-export { concurrentKeys, sequentialKeys } from './keys.js';
-export { trace, type TraceEntry } from './trace.js';
 export { validate } from './validate.js';
 export { Schedule, type Decision, type ScheduleOptions } from './schedule.js';
 export {

@@ -1,6 +1,6 @@
-import type { Op, ProcessId } from '../history/op.js';
+import type { Op } from '../history/op.js';
 import { FaultlineError } from '../errors.js';
-import { ask, assign, DONE, pending, tell, earlier, NS_PER_MS } from './ask.js';
+import { ask, DONE, pending, tell, earlier, NS_PER_MS } from './ask.js';
 import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
@@ -12,14 +12,6 @@ export function limit(count: number, source: Source): Generator {
     throw new FaultlineError('generator-argument', `limit: the count must be a non-negative integer, not ${count}`);
   }
   return new Limit(count, lift(source));
-}
-
-/**
- * Uses at most `count` distinct processes, and ends once all of them are retired. This bounds the number of operations
- * with an unknown outcome.
- */
-export function processLimit(count: number, source: Source): Generator {
-  return new ProcessLimit(count, new Set(), 0, lift(source));
 }
 
 class Limit implements Generator {
@@ -39,35 +31,6 @@ class Limit implements Generator {
   update(context: GeneratorContext, event: Op): Generator {
     const child = tell(this.child, context, event);
     return child === this.child ? this : new Limit(this.left, child);
-  }
-}
-
-class ProcessLimit implements Generator {
-  constructor(
-    private readonly count: number,
-    private readonly used: ReadonlySet<ProcessId>,
-    private readonly draws: number,
-    private readonly child: Generator,
-  ) {}
-
-  next(context: GeneratorContext): Next {
-    const full = this.used.size >= this.count;
-    const allowed = full ? context.on((thread) => this.used.has(context.processOf(thread))) : context;
-    if (allowed.threads.length === 0) return DONE;
-    const next = ask(this.child, allowed.at(0));
-    if (next.kind === 'done') return DONE;
-    const op = next.kind === 'op' ? assign(next.op, allowed, this.draws) : undefined;
-    if (next.kind === 'pending')
-      return pending(new ProcessLimit(this.count, this.used, this.draws, next.rest), next.until);
-    if (op === undefined) return pending(this);
-    const process = context.processOf(op.thread);
-    const used = this.used.has(process) ? this.used : new Set([...this.used, process]);
-    return { kind: 'op', op, rest: new ProcessLimit(this.count, used, this.draws + 1, next.rest) };
-  }
-
-  update(context: GeneratorContext, event: Op): Generator {
-    const child = tell(this.child, context.at(0), event);
-    return child === this.child ? this : new ProcessLimit(this.count, this.used, this.draws, child);
   }
 }
 

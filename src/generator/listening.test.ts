@@ -4,12 +4,9 @@ import {
   clients,
   concat,
   delay,
-  filter,
   limit,
-  nemeses,
   onUpdate,
   repeat,
-  trace,
   untilOk,
   validate,
   withState,
@@ -17,7 +14,7 @@ import {
   type SimulatedCall,
   type SimulatedOutcome,
 } from './index.js';
-import { MS, r, run, invocations, fs, failure, times } from './testing/run.js';
+import { MS, r, nemeses, run, invocations, fs, failure, times } from './testing/run.js';
 
 describe('reacting to events', () => {
   it('untilOk stops at its first success', () => {
@@ -70,17 +67,6 @@ describe('reacting to events', () => {
 });
 
 describe('debugging', () => {
-  it('trace logs polls and events', () => {
-    const kinds: string[] = [];
-    expect(
-      fs(
-        trace((entry) => kinds.push(entry.kind === 'told' ? entry.event.type : entry.answer.kind), limit(2, repeat(r))),
-        { threads: 1, nemeses: [] },
-      ),
-    ).toEqual(['r', 'r']);
-    expect(kinds).toEqual(['op', 'invoke', 'pending', 'ok', 'op', 'invoke', 'done', 'ok', 'done']);
-  });
-
   it.each<[string, unknown, RegExp]>([
     ['no answer', undefined, /next returned undefined instead of a result/],
     ['an unknown kind', { kind: 'maybe' }, /neither op, pending nor done/],
@@ -131,9 +117,5 @@ describe('debugging', () => {
     ).toMatchObject({ code: 'generator-stuck' });
     const hasty: Generator = { next: () => ({ kind: 'pending', rest: hasty, until: 0 }) };
     expect(failure(() => run(hasty))).toMatchObject({ code: 'generator-stuck' });
-    expect(failure(() => run(filter(() => false, repeat(r))))).toMatchObject({
-      code: 'generator-invalid',
-      message: expect.stringContaining('filter') as string,
-    });
   });
 });

@@ -51,29 +51,3 @@ class Mix implements Generator {
     return children === this.children ? this : new Mix(children, this.weights, this.draws);
   }
 }
-
-/** Takes one operation from each source in turn, and ends when it reaches an exhausted source. */
-export function flipFlop(...sources: readonly Source[]): Generator {
-  return new FlipFlop(sources.map(lift), 0);
-}
-
-class FlipFlop implements Generator {
-  constructor(
-    private readonly children: readonly Generator[],
-    private readonly turn: number,
-  ) {}
-
-  next(context: GeneratorContext): Next {
-    const child = this.children[this.turn];
-    const next = child === undefined ? DONE : ask(child, context.at(this.turn));
-    if (next.kind === 'done') return DONE;
-    const children = this.children.with(this.turn, next.rest);
-    if (next.kind === 'pending') return pending(new FlipFlop(children, this.turn), next.until);
-    return { kind: 'op', op: next.op, rest: new FlipFlop(children, (this.turn + 1) % children.length) };
-  }
-
-  update(context: GeneratorContext, event: Op): Generator {
-    const children = tellAll(this.children, context, event);
-    return children === this.children ? this : new FlipFlop(children, this.turn);
-  }
-}

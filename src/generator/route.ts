@@ -1,32 +1,17 @@
 import { FaultlineError } from '../errors.js';
-import type { Op, ProcessId } from '../history/op.js';
+import type { Op } from '../history/op.js';
 import { ask, assign, DONE, pending, tell } from './ask.js';
 import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next, ThreadId, ThreadPredicate } from './types.js';
 
 /** Restricts the source to the matching threads and their events. It is done immediately if no thread matches. */
 export function onThreads(threads: ThreadPredicate, source: Source): Generator {
-  const route = byThread(threads, () => DONE);
-  return new Routed(route, lift(source), 0);
-}
-
-/** Restricts the source to threads whose current process matches the predicate. */
-export function onProcesses(processes: (process: ProcessId) => boolean, source: Source): Generator {
-  const route: Route = {
-    narrow: (context) => context.on((thread) => processes(context.processOf(thread))),
-    hears: (_, process) => processes(process),
-  };
-  return new Routed(route, lift(source), 0);
+  return new Routed({ threads, missing: () => DONE }, lift(source), 0);
 }
 
 /** Restricts the source to client threads. */
 export function clients(source: Source): Generator {
   return onThreads(isClientThread, source);
-}
-
-/** Restricts the source to nemesis threads. */
-export function nemeses(source: Source): Generator {
-  return onThreads(isNemesisThread, source);
 }
 
 /**
@@ -41,7 +26,7 @@ export function onNemesis(name: string, source: Source): Generator {
       hint: 'Add the nemesis to the run, or remove its generator.',
     });
   };
-  return new Routed(byThread(isOwn, missing), lift(source), 0);
+  return new Routed({ threads: isOwn, missing }, lift(source), 0);
 }
 
 /** Returns the thread ID of a nemesis, such as `nemesis/partition`. */
@@ -53,24 +38,10 @@ export function isClientThread(thread: ThreadId): thread is number {
   return typeof thread === 'number';
 }
 
-export function isNemesisThread(thread: ThreadId): thread is string {
-  return typeof thread === 'string';
-}
-
 interface Route {
-  readonly narrow: (context: GeneratorContext) => GeneratorContext;
-  /** Whether the source receives the events of this process. */
-  readonly hears: (context: GeneratorContext, process: ProcessId) => boolean;
-  /** Returns the result to use if no thread matches. Without it, the source is polled anyway. */
-  readonly missing?: () => Next;
-}
-
-function byThread(threads: ThreadPredicate, missing: () => Next): Route {
-  const hears: Route['hears'] = (context, process) => {
-    const thread = context.threadOf(process);
-    return thread !== undefined && threads(thread);
-  };
-  return { narrow: (context) => context.on(threads), hears, missing };
+  readonly threads: ThreadPredicate;
+  /** Returns the result to use if no thread matches. */
+  readonly missing: () => Next;
 }
 
 class Routed implements Generator {
@@ -81,8 +52,8 @@ class Routed implements Generator {
   ) {}
 
   next(context: GeneratorContext): Next {
-    const narrowed = this.route.narrow(context);
-    if (narrowed.threads.length === 0 && this.route.missing !== undefined) return this.route.missing();
+    const narrowed = context.on(this.route.threads);
+    if (narrowed.threads.length === 0) return this.route.missing();
     const next = ask(this.child, narrowed.at(0));
     if (next.kind === 'done') return DONE;
     if (next.kind === 'pending')
@@ -94,8 +65,10 @@ class Routed implements Generator {
   }
 
   update(context: GeneratorContext, event: Op): Generator {
-    if (this.child.update === undefined || !this.route.hears(context, event.process)) return this;
-    const child = tell(this.child, this.route.narrow(context).at(0), event);
+    if (this.child.update === undefined) return this;
+    const thread = context.threadOf(event.process);
+    if (thread === undefined || !this.route.threads(thread)) return this;
+    const child = tell(this.child, context.on(this.route.threads).at(0), event);
     return child === this.child ? this : new Routed(this.route, child, this.draws);
   }
 }

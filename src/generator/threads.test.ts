@@ -1,27 +1,20 @@
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../history/op.js';
 import {
   any,
   clients,
   concat,
-  concurrentKeys,
-  eachProcess,
   eachThread,
   limit,
-  nemeses,
   onNemesis,
-  onProcesses,
   onUpdate,
-  processLimit,
   repeat,
   reserve,
-  sequentialKeys,
   type Generator,
   type SimulatedCall,
   type SimulatedOutcome,
 } from './index.js';
-import { ops, r, drawn, run, invocations } from './testing/run.js';
+import { ops, r, drawn, nemeses, run, invocations } from './testing/run.js';
 
 describe('threads', () => {
   it('clients, nemeses and onNemesis route to the matching threads', () => {
@@ -102,91 +95,12 @@ describe('threads', () => {
     expect(new Set(values).size).toBe(5);
   });
 
-  it('after a crash, eachThread continues and eachProcess starts over', () => {
+  it('after a crash, eachThread continues', () => {
     const model = ({ time }: SimulatedCall): SimulatedOutcome => ({ type: time === 0 ? 'info' : 'ok', latencyMs: 1 });
     const twice = concat(...ops('a', 'b'));
     expect(invocations(clients(eachThread(twice)), { model, threads: 1 }).map((op) => [op.process, op.f])).toEqual([
       [0, 'a'],
       [1, 'b'],
     ]);
-    expect(invocations(clients(eachProcess(twice)), { model, threads: 1 }).map((op) => [op.process, op.f])).toEqual([
-      [0, 'a'],
-      [1, 'a'],
-      [1, 'b'],
-    ]);
-  });
-
-  it('processLimit bounds the processes that are ever used', () => {
-    const model = (): SimulatedOutcome => ({ type: 'info', latencyMs: 1 });
-    const { ops: made, end } = run(clients(processLimit(7, repeat(r))), { model });
-    expect(new Set(made.map((op) => op.process)).size).toBe(7);
-    expect(end).toBe('done');
-    expect(new Set(invocations(limit(50, processLimit(2, repeat(r)))).map((op) => op.process)).size).toBe(2);
-  });
-
-  it('onProcesses follows the process, not the thread', () => {
-    const model = (): SimulatedOutcome => ({ type: 'info', latencyMs: 1 });
-    const made = invocations(clients(onProcesses((process) => Number(process) >= 1, limit(3, repeat(r)))), {
-      model,
-      threads: 2,
-    });
-    expect(made.map((op) => op.process)).toEqual([1, 3, 5]);
-  });
-});
-
-describe('keys', () => {
-  it('sequentialKeys works on one key at a time', () => {
-    const made = invocations(sequentialKeys(['x', 'y'], (key) => concat({ f: `a-${key}` }, { f: 'b' })));
-    expect(made.map((op) => [op.key, op.f])).toEqual([
-      ['x', 'a-x'],
-      ['x', 'b'],
-      ['y', 'a-y'],
-      ['y', 'b'],
-    ]);
-  });
-
-  it('concurrentKeys gives each key a fixed group of threads, and covers all keys', () => {
-    fc.assert(
-      fc.property(
-        fc.integer({ min: 1, max: 4 }),
-        fc.integer({ min: 4, max: 9 }),
-        fc.integer({ min: 1, max: 8 }),
-        fc.nat(),
-        (perKey, threads, keys, seed) => {
-          const source = clients(
-            concurrentKeys(
-              perKey,
-              Array.from({ length: keys }, (_, i) => i),
-              () => limit(10, repeat(r)),
-            ),
-          );
-          const made = invocations(source, {
-            threads,
-            seed,
-            model: ({ draw }) => ({ type: 'ok', latencyMs: draw(0) }),
-          });
-          expect(made).toHaveLength(keys * 10);
-          const groups = Math.floor(threads / perKey);
-          for (let key = 0; key < keys; key++) {
-            const opsOfKey = made.filter((op) => op.key === key);
-            expect(opsOfKey).toHaveLength(10);
-            expect(new Set(opsOfKey.map((op) => Number(op.process) % groups)).size).toBe(1);
-          }
-        },
-      ),
-    );
-  });
-
-  it('concurrentKeys passes a source only the events for its key', () => {
-    const heard: [unknown, unknown][] = [];
-    const source = clients(
-      concurrentKeys(1, ['u', 'v', 'w', 'x', 'y', 'z'], (key) =>
-        onUpdate(repeat(r, 4), (generator, event) => (heard.push([key, event.key]), generator)),
-      ),
-    );
-    run(source);
-    expect(heard.length).toBeGreaterThan(6);
-    expect(heard.every(([listenerKey, other]) => listenerKey === other)).toBe(true);
-    expect(() => run(clients(concurrentKeys(4, ['x'], () => r)))).toThrow(/4 client threads per key/);
   });
 });

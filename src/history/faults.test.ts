@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { NEMESES } from '../../nemeses/index.js';
-import { CAPABILITIES, CLIENT_LINKS } from '../control/capability.js';
+import { CAPABILITIES } from '../control/capability.js';
 import { faultNote, faultsOf, pairFaults } from './faults.js';
-import { HARMS, TRAITS_OF_OLD_RUNS, traitsOf } from './harm.js';
+import { HARMS, USUAL_TRAITS, traitsOf } from './harm.js';
 import { History } from './history.js';
 import type { Op, Operation } from './op.js';
 
@@ -70,13 +70,11 @@ it('ignores details of the wrong type, and values without a kind', () => {
 });
 
 it('knows the harm of every capability', () => {
-  expect(HARMS.flatMap(([capabilities]) => capabilities).sort()).toEqual(
-    [...Object.keys(CAPABILITIES), CLIENT_LINKS].sort(),
-  );
+  expect(HARMS.flatMap(([capabilities]) => capabilities).sort()).toEqual(Object.keys(CAPABILITIES).sort());
 });
 
 it('describes the nemeses of old runs as they describe themselves', () => {
-  expect(traitsOf(NEMESES)).toMatchObject(TRAITS_OF_OLD_RUNS);
+  expect(traitsOf(NEMESES)).toMatchObject(USUAL_TRAITS);
 });
 
 it.each([

@@ -37,8 +37,8 @@ export const HARMS: readonly (readonly [capabilities: readonly string[], harm: H
   [['full-disk', 'slow-disk', 'transfer', 'client-links'], { state: 'disturbed' }],
 ];
 
-/** For runs whose plan has no traits. A new nemesis needs no row here. */
-export const TRAITS_OF_OLD_RUNS: TraitsByNemesis = {
+/** What the names of nemeses mean in a history that comes without a plan. A new nemesis needs no row here. */
+export const USUAL_TRAITS: ReturnType<typeof traitsOf> = {
   partition: { needs: ['links'] },
   kill: { needs: ['kill'] },
   pause: { needs: ['pause'] },
@@ -60,7 +60,7 @@ export function harmOf({ needs = [], stateLabel }: Partial<NemesisTraits> = {}):
 }
 
 /** Returns the harm of the named nemesis, given the traits of its run. */
-export function harmByName(nemesis: string, traits = TRAITS_OF_OLD_RUNS): Harm {
+export function harmByName(nemesis: string, traits: TraitsByNemesis = USUAL_TRAITS): Harm {
   return harmOf(traits[nemesis]);
 }
 

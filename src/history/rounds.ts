@@ -101,7 +101,7 @@ export interface RoundEnd {
    * leader was seen only after a fault had been healed, so this is an upper bound.
    */
   readonly unitFrom: 'leader' | 'outage' | 'healing' | 'option' | 'guess';
-  /** The goals that were observed, and the reasons why the round does not count. Older versions note neither. */
+  /** The goals that were observed, and the reasons why the round does not count, if the run noted them. */
   readonly reached?: readonly Goal[];
   readonly missed?: readonly Miss[];
   /** The event indices at which the faults were started that came too late for an `overlap`. */

@@ -34,8 +34,8 @@ export interface TestOptionRow extends OptionSpec<unknown> {
 }
 
 /**
- * A field of plan.json. A new one must be optional, so that older runs can still be read. An optional field is left out
- * while the option has its default value.
+ * A field of plan.json. A new one must be optional, or be filled in by `runner/store/migrate.ts`. An optional field is
+ * left out while the option has its default value.
  */
 export function planField<Name extends string, S extends z.ZodType>(name: Name, schema: S, defaultValue?: z.output<S>) {
   return { name, schema, defaultValue };

@@ -50,14 +50,14 @@ export function defineAdmin<N = Node>(calls: Readonly<Record<string, AdminCall<N
   return admin;
 }
 
-/** Whether a value comes from `defineAdmin`. Adapters and client files may call something of their own `admin`. */
+/** Whether a value comes from `defineAdmin`. */
 export function isAdmin<N = Node>(value: unknown): value is Admin<N> {
   return isRecord(value) && MARK in value;
 }
 
 /** The calls that a system offers, by name. */
-export function adminCallsOf({ admin }: { readonly admin?: unknown }): Admin['calls'] {
-  return isAdmin(admin) ? admin.calls : {};
+export function adminCallsOf({ admin }: { readonly admin?: Admin }): Admin['calls'] {
+  return admin?.calls ?? {};
 }
 
 function invalid(problem: string): FaultlineError {

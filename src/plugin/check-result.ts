@@ -132,33 +132,9 @@ export const checkResultSchema = z.object({
   details: z.record(z.string(), z.unknown()).exactOptional(),
 });
 
-/** The fields that a verdict does not depend on. Released checkers may use some of their names for their own data. */
-const DISPENSABLE = new RegExp(
-  '^(anomalies\\.\\d+\\.(brief|key|culprit|edges|title|code|cast|story|rule|advice|quote|tally|rank|knownAs' +
-    '|ops\\.\\d+)|summary|reason|extent|figures|details)\\b',
-);
-
-/** Removes the malformed dispensable fields from the JSON of a result, in place. Returns every flaw that it had. */
-export function repair(json: unknown): readonly string[] {
-  const issues = checkResultSchema.safeParse(json, { reportInput: true }).error?.issues ?? [];
-  const flaws = issues.map(
-    ({ path, input, message }) =>
-      `${path.join('.') || 'the result'} ${input === undefined ? 'is missing' : `is invalid (${message})`}`,
-  );
-  for (const flaw of flaws.toReversed()) {
-    const path = DISPENSABLE.exec(flaw)?.[0].split('.') ?? [];
-    const name = path.pop();
-    const owner = path.reduce((value, step) => (value as Record<string, unknown>)[step], json) as object;
-    if (name === 'summary') Object.assign(owner, { summary: '' });
-    else if (name !== undefined && Array.isArray(owner)) owner.splice(Number(name), 1);
-    else if (name !== undefined) Reflect.deleteProperty(owner, name);
-  }
-  return flaws;
-}
-
 /**
- * Returns a result that can be stored and read again. A figure names the first field that had to be left out. Throws
- * FaultlineError `bad-checker` if the verdict or a finding is malformed.
+ * Makes sure that a result can be stored and read again. Throws FaultlineError `bad-checker`, which names the first
+ * field that is missing or malformed.
  */
 export function usableResult(checker: string, result: CheckResult): CheckResult {
   // Like results.json, the copy has no undefined fields. The details may hold anything, and may be large.
@@ -166,14 +142,12 @@ export function usableResult(checker: string, result: CheckResult): CheckResult 
     if (this === result && name === 'details' && isRecord(value)) return {};
     return typeof value === 'bigint' ? null : value;
   };
-  const [copy] = JSON.parse(JSON.stringify([result], withoutDetails)) as [CheckResult];
-  const flaws = repair(copy);
-  const fatal = flaws.find((flaw) => !DISPENSABLE.test(flaw));
-  if (fatal !== undefined)
-    throw new FaultlineError('bad-checker', `the checker ${checker} returned a malformed result: ${fatal}`, {
-      hint: 'Return { valid, summary, anomalies }. See docs/guide/extending.md.',
-    });
-  if (flaws[0] === undefined) return result;
-  const figures = [...(copy.figures ?? []), { label: `ignored in the result of ${checker}`, value: flaws[0] }];
-  return { ...copy, ...(isRecord(result.details) && { details: result.details }), figures };
+  const [copy] = JSON.parse(JSON.stringify([result], withoutDetails)) as [unknown];
+  const [issue] = checkResultSchema.safeParse(copy, { reportInput: true }).error?.issues ?? [];
+  if (issue === undefined) return result;
+  const { path, input, message } = issue;
+  const flaw = `${path.join('.') || 'the result'} ${input === undefined ? 'is missing' : `is invalid (${message})`}`;
+  throw new FaultlineError('bad-checker', `the checker ${checker} returned a malformed result: ${flaw}`, {
+    hint: 'Return { valid, summary, anomalies }. See docs/guide/extending.md.',
+  });
 }

@@ -241,9 +241,9 @@ export interface CheckContext {
   readonly optionalNemeses?: readonly string[];
   /** Whether the user has chosen the nemeses by name. */
   readonly namesNemeses?: boolean;
-  /** The traits that each nemesis declares, if the plan records them. */
+  /** The traits that each nemesis declares. Undefined for a history without a plan. */
   readonly nemesisTraits?: TraitsByNemesis | undefined;
-  /** What is known about the system's failover. Undefined for a history without a plan, and for older runs. */
+  /** What is known about the system's failover. Undefined without a plan, or if the plan does not say. */
   readonly timing?: Timing | undefined;
   /** Whether a script dictates the operations, as in a shrunk run, which is meant to have few. */
   readonly hasFixedLoad?: boolean;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { isClusterGone } from '../control/cluster-gone.js';
-import { CLIENT_LINKS, CAPABILITIES, type ClusterCapability } from '../control/capability.js';
+import { CLUSTER_CAPABILITIES, type ClusterCapability } from '../control/capability.js';
 import type { Cluster, Node, Takeover, UnexpectedExit } from '../control/cluster.js';
 import { openClusters, openingListeners, type OpenCluster } from '../control/open-clusters.js';
 import type { ClusterProvider, ProvisionRequest } from '../control/provider.js';
@@ -81,7 +81,7 @@ const PARTS = z.object({
     }),
   ),
   net: z.object(methods<Net>('apply', 'clear', 'heal', 'stats', 'probe', 'faulty')).optional(),
-  capabilities: z.map(z.enum([...Object.keys(CAPABILITIES), CLIENT_LINKS, 'addresses']), z.object({ ok: z.boolean() })),
+  capabilities: z.map(z.enum(Object.keys(CLUSTER_CAPABILITIES)), z.object({ ok: z.boolean() })),
 });
 
 /** The links of a run without link faults: they are left alone, and nothing is known about them. */

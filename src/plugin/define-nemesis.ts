@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { CLIENT_LINKS, CAPABILITIES } from '../control/capability.js';
+import { CAPABILITIES } from '../control/capability.js';
 import type { Node } from '../control/cluster.js';
 import { FaultlineError } from '../errors.js';
 import { harmOf } from '../history/harm.js';
@@ -25,7 +25,7 @@ import type { Run } from './system.js';
 
 export type { FaultKind, NemesisDraft, StartedFault } from './nemesis-draft.js';
 
-const NEEDS = z.array(z.enum([...Object.keys(CAPABILITIES), CLIENT_LINKS]));
+const NEEDS = z.array(z.enum(Object.keys(CAPABILITIES)));
 const KIND = z.looseObject({
   description: z.string(),
   minNodes: z.int().positive().optional(),

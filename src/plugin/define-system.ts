@@ -130,7 +130,6 @@ export function defineSystem<Options = unknown, C = unknown, F extends string = 
     statusMs: STATUS_MS,
     ...draft,
     ...network,
-    ...(draft.unbearable && { unbearable: withSpaces(draft.unbearable) }),
     options: schemaOf(
       draft.name,
       draft.options ?? {},
@@ -138,11 +137,6 @@ export function defineSystem<Options = unknown, C = unknown, F extends string = 
     ),
     ...methodsOf(draft as SystemDraft, network.ports),
   } as System);
-}
-
-/** Options write a kind of fault as `disk/truncate`, and a system as `disk truncate`. */
-function withSpaces(reasons: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-  return Object.fromEntries(Object.entries(reasons).map(([fault, why]) => [fault.replace('/', ' '), why]));
 }
 
 /** Wraps the methods so that their errors name the plug-in. Missing methods are left for validation to report. */

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { STOP_SIGNALS } from '../control/cluster.js';
 import { FaultlineError } from '../errors.js';
 import { capitalized } from '../text.js';
+import { isAdmin } from './admin.js';
 import type { Checker } from './checker.js';
 import type { Workload } from './workload.js';
 import { marked, type PluginKind, type PluginKinds } from './kinds.js';
@@ -39,6 +40,8 @@ const OPTIONAL = z
       error: ({ input }) => `expected true, a reason or a function, but got ${JSON.stringify(input)}`,
     }),
     appendOnlyFiles: METHOD,
+    tier: METHOD,
+    admin: z.custom(isAdmin, 'expected the result of defineAdmin({ ... })'),
   })
   .partial().shape;
 const PORT = z.int('expected a port from 1 to 65535').min(1).max(65_535);
@@ -70,11 +73,6 @@ const FORM = z
 
 const JUDGES = z.enum(['safety', 'liveness', 'coverage']);
 
-/** Whether a client is a program that lists `status` among its operations. */
-function asksProgram({ command, operations }: Readonly<Record<string, unknown>>): boolean {
-  return command !== undefined && Array.isArray(operations) && operations.includes('status');
-}
-
 /** The fields that are validated at run time for each kind of plug-in. The rest is left to the type checker. */
 const SHAPES = {
   system: z
@@ -87,6 +85,9 @@ const SHAPES = {
       workloadsIfNamed: TEXTS.optional(),
       start: METHOD,
       ready: METHOD,
+      nodes: z.int().positive().optional(),
+      image: z.string().optional(),
+      packages: TEXTS.optional(),
       stopSignal: z.enum(STOP_SIGNALS).optional(),
       startMs: SPAN,
       detectionMs: SPAN,
@@ -99,17 +100,15 @@ const SHAPES = {
       trustClient: z.boolean().optional(),
       oneLeaderPerTerm: z.union([z.boolean(), METHOD]).optional(),
       statusMs: SPAN,
+      unbearable: z.record(z.string().regex(/^\S+$/), z.string()).optional(),
       ...OPTIONAL,
       ...LOG_PATTERN_FIELDS,
       client: z.looseObject({ open: METHOD, setupMs: z.number().positive().or(z.literal(Infinity)).optional() }),
     })
-    .refine(
-      ({ oneLeaderPerTerm, status, client }) => !oneLeaderPerTerm || status !== undefined || asksProgram(client),
-      {
-        path: ['oneLeaderPerTerm'],
-        error: 'it needs status',
-      },
-    )
+    .refine(({ oneLeaderPerTerm, status }) => !oneLeaderPerTerm || status !== undefined, {
+      path: ['oneLeaderPerTerm'],
+      error: 'it needs status',
+    })
     .refine(({ survivesOneLoss, settled }) => survivesOneLoss !== true || settled !== undefined, {
       path: ['survivesOneLoss'],
       error: 'it needs settled',
@@ -219,6 +218,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
   'system.privateFolders': 'List the folders that nodes must not share, as in privateFolders: ["/tmp"].',
   'system.oneLeaderPerTerm': 'Set it to true or false. With true, define a status that returns { role, term }.',
   'system.survivesPower': POWER_HINT,
+  'system.unbearable': 'Name each fault as --nemesis does, as in unbearable: { "disk/truncate": "the reason" }.',
   'system.workloads':
     'List the supported workloads, as in workloads: ["register"]. Run faultline reference to see them all.',
   'database.inspect()': 'Return { summary, settings }: one sentence for the user, and JSON data for system().',

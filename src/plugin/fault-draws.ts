@@ -80,7 +80,7 @@ function kindsInScope(
 function possibleKinds(draft: NemesisDraft, run: Run, asked: readonly string[]): readonly Required<ScheduledKind>[] {
   return Object.entries(draft.kinds).flatMap(([name, declared]) => {
     const kind = spelledOut(declared);
-    if (run.system.unbearable?.[`${draft.name} ${name}`] !== undefined || !meetsConditions(draft, kind, run)) return [];
+    if (run.system.unbearable?.[`${draft.name}/${name}`] !== undefined || !meetsConditions(draft, kind, run)) return [];
     const { onlyIfNamed = false, favored, lengthFactor = 1 } = kind;
     const mustBeNamed = typeof onlyIfNamed === 'function' ? onlyIfNamed(run) : onlyIfNamed;
     const names = mustBeNamed ? asked.filter((text) => parseKind(draft, text).kind === name) : [name];

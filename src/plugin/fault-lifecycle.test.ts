@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { FaultEnd } from '../index.js';
+import type { FaultEnd } from '../internal.js';
 import { FaultLifecycle, type Fault } from './fault-lifecycle.js';
 
 const signal = new AbortController().signal;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { leastLoadMs, NS_PER_MS, Random, type Generator, type GeneratorContext, type Op } from '../index.js';
+import { leastLoadMs, NS_PER_MS, Random, type Generator, type GeneratorContext, type Op } from '../internal.js';
 import { faultSchedule, paceFor, type ScheduledKind } from './fault-schedule.js';
 
 interface Done {

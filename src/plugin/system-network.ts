@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { CAPABILITIES } from '../control/capability.js';
+import { CLUSTER_CAPABILITIES } from '../control/capability.js';
 import { LINK_MODES } from '../control/namespaces.js';
 import { assertShape } from './define.js';
 import type { System } from './system.js';
@@ -29,7 +29,7 @@ const NUMBERED = z.looseObject({
 const FOLDER = z
   .string()
   .regex(/^(\/(?!\.\.?(\/|$))[^/\0]+)+\/?$/, 'expected an absolute path other than /, without "." or ".."');
-const CAPABILITY = z.enum([...Object.keys(CAPABILITIES), 'addresses'], {
+const CAPABILITY = z.enum(Object.keys(CLUSTER_CAPABILITIES), {
   error: ({ input }) => `${JSON.stringify(input)} is not a capability`,
 });
 const FIELDS = z.looseObject({

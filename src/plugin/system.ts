@@ -233,7 +233,7 @@ export interface System<Options = unknown> extends LogPatterns {
   readonly capabilities?: readonly Capability[];
   /**
    * The nemeses and kinds of fault that the system is not designed to survive, such as `partition` or
-   * `disk lost-directory`, each with the reason. Runs skip them. `defineSystem` also takes `disk/lost-directory`.
+   * `disk/lost-directory`, each with the reason. Runs skip them.
    */
   readonly unbearable?: Readonly<Record<string, string>>;
   /** The nemeses that run only if `--nemesis` names them, such as `kill`, each with the reason. */
@@ -403,17 +403,8 @@ export interface ClientAdapter<Options = unknown> {
    * returns the limits that follow from how long those took. Called after `setup`.
    */
   limits?(run: Run<Options>): LimitsNote;
-  /**
-   * Returns the time allowed for opening a client on top of the call timeout, in milliseconds. Use it if the client
-   * itself is slow to start. Called after `setup`. Defaults to 0.
-   */
-  startMs?(run: Run<Options>): number;
-  /** Set if each client is a program of its own. Runs then add no spare clients. */
-  readonly isProgram?: boolean;
   /** Set if a run that names no workload also gets the followers of `log`. They need the operation `trim`. */
   readonly followsByDefault?: boolean;
-  /** The command line of that program. If `operations` lists `status`, the program also tells the nodes' roles. */
-  readonly command?: readonly [program: string, ...rest: string[]];
   /**
    * Returns whether the clients pick their nodes by themselves, as drivers for clusters do. If so, findings name a node
    * only if the outcome does. It is called for every event, so the answer may change. Defaults to false.

@@ -1,4 +1,4 @@
-import type { BugInfo } from '../../src/index.js';
+import type { BugInfo } from '../../src/internal.js';
 
 /** Ways of using etcd that break guarantees a user may take for granted. etcd itself behaves as documented. */
 export const ETCD_BUGS = [

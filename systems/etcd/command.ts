@@ -1,4 +1,4 @@
-import { FaultlineError, type Node, type ProgramSpec, type Run } from '../../src/index.js';
+import { FaultlineError, type Node, type ProgramSpec, type Run } from '../../src/internal.js';
 import { etcdOptions } from './etcd-options.js';
 
 /**

@@ -10,7 +10,7 @@ import {
   type MemberCalls,
   type Node,
   type Run,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { flag, namespaceOf } from '../deployed.js';
 import type { Gateway } from './gateway.js';
 import { at } from './login.js';

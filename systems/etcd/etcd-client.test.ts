@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { realClock, type Call, type Client, type ClientContext, type Outcome, type Run } from '../../src/index.js';
+import { realClock, type Call, type Client, type ClientContext, type Outcome, type Run } from '../../src/internal.js';
 import { etcdClients } from './etcd-client.js';
 
 interface Asked {

@@ -1,5 +1,6 @@
 import {
   defineClient,
+  EVENTUAL,
   exchangerFor,
   failed,
   messageOf,
@@ -9,8 +10,7 @@ import {
   type Exchanger,
   type Key,
   type Run,
-} from '../../src/index.js';
-import { EVENTUAL } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { etcdOptions } from './etcd-options.js';
 import { Gateway } from './gateway.js';
 import { GrantLease, leaseFor, LeaseKeeper } from './lease.js';

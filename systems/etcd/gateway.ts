@@ -1,4 +1,4 @@
-import { failed, FaultlineError, isRecord, type Endpoint, type Exchanger } from '../../src/index.js';
+import { failed, FaultlineError, isRecord, type Endpoint, type Exchanger } from '../../src/internal.js';
 
 /**
  * Errors that etcd returns before it proposes a request, or when Raft drops the proposal. Such a request never takes

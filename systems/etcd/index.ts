@@ -1,5 +1,4 @@
-import { defineSystem, exchangerFor, waitUntil } from '../../src/index.js';
-import { EVENTUAL } from '../../src/internal.js';
+import { defineSystem, EVENTUAL, exchangerFor, waitUntil } from '../../src/internal.js';
 import { ETCD_LOGS } from '../shared/log-patterns.js';
 import { ETCD_BUGS } from './bugs.js';
 import { etcdProgram } from './command.js';
@@ -39,7 +38,7 @@ export const etcdSystem = defineSystem({
   capabilities: ['membership', 'transfer'],
   // A member with an empty disk and no reachable peer starts over under its old name. It has lost entries that it
   // acknowledged, so it must not count toward a majority.
-  unbearable: { 'disk lost-directory': 'an etcd member that has lost its data must be replaced' },
+  unbearable: { 'disk/lost-directory': 'an etcd member that has lost its data must be replaced' },
   survivesPower: () => true,
   members: etcdMembers,
   transfer: transferLeadership,

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { EXIT, realClock, within, type Node, type Run } from '../../src/index.js';
+import { EXIT, realClock, within, type Node, type Run } from '../../src/internal.js';
 import { knownEtcd } from './known.js';
 
 // No time limit is reached, however slow the machine is.

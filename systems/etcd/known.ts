@@ -4,14 +4,15 @@ import {
   isRecord,
   labelOf,
   messageOf,
+  plural,
+  pollerFor,
   type Client,
   type DatabaseFacts,
   type DeployedSystem,
   type Node,
   type NodeStatus,
   type Run,
-} from '../../src/index.js';
-import { plural, pollerFor } from '../../src/internal.js';
+} from '../../src/internal.js';
 import {
   builtIn,
   CHOOSE_NODES,

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { failed, FaultlineError, isRecord, messageOf, type Clock } from '../../src/index.js';
-import { unstretched } from '../../src/internal.js';
+import { failed, FaultlineError, isRecord, messageOf, unstretched, type Clock } from '../../src/internal.js';
 import { etcdOptions } from './etcd-options.js';
 import { textOf, type Gateway } from './gateway.js';
 

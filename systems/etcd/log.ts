@@ -1,15 +1,16 @@
 /** etcd as a log: a record is a change of a key, its offset is the revision, and a reader is a watch. */
 import {
+  COMPACTED,
   defineClient,
   failed,
+  hasDisposableData,
   messageOf,
   type Call,
   type ClientAdapter,
   type Exchanger,
   type Node,
   type Run,
-} from '../../src/index.js';
-import { COMPACTED, hasDisposableData } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { Gateway } from './gateway.js';
 import { exchangerAt, loginHeadersAt } from './login.js';
 import { get, put } from './store.js';

@@ -1,4 +1,4 @@
-import { heeding, HttpClient, isRecord, messageOf, within, type Exchanger, type Node } from '../../src/index.js';
+import { heeding, HttpClient, isRecord, messageOf, within, type Exchanger, type Node } from '../../src/internal.js';
 import { distinct, perNode, variable } from '../deployed.js';
 import { Gateway, textOf } from './gateway.js';
 

@@ -1,4 +1,4 @@
-import { FaultlineError, messageOf, waitUntil, type Members, type Node, type Run } from '../../src/index.js';
+import { FaultlineError, messageOf, waitUntil, type Members, type Node, type Run } from '../../src/internal.js';
 import { etcdProgram, peerUrlOf } from './command.js';
 import type { Gateway } from './gateway.js';
 import { askMembers, membersAt, withGateway, type EtcdMember } from './status.js';

@@ -1,4 +1,4 @@
-import type { Node } from '../../src/index.js';
+import type { Node } from '../../src/internal.js';
 import { httpUrlOf } from '../deployed.js';
 import type { Quota } from '../shared/quota.js';
 

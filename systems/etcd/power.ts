@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { labelOf, type Node } from '../../src/index.js';
+import { labelOf, type Node } from '../../src/internal.js';
 import { flag } from '../deployed.js';
 import { commandLineAt } from './settings.js';
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Endpoint, Exchanger, NodeStatus } from '../../src/index.js';
+import type { Endpoint, Exchanger, NodeStatus } from '../../src/internal.js';
 
 /** Timeout for a status request, in milliseconds. */
 export const STATUS_MS = 2000;

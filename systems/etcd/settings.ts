@@ -1,6 +1,6 @@
 /** Reads the settings with which a member was started. */
 import { posix } from 'node:path';
-import { isRecord, type Node } from '../../src/index.js';
+import { isRecord, type Node } from '../../src/internal.js';
 import { flag, httpUrlOf } from '../deployed.js';
 
 /** The keys of a configuration file that differ from their flags. */

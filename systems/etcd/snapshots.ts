@@ -1,5 +1,5 @@
 /** Works out how far a follower can fall behind before it needs a snapshot. */
-import type { Node } from '../../src/index.js';
+import type { Node } from '../../src/internal.js';
 import { readableSettingsAt } from './settings.js';
 
 /** What etcd keeps of its log by default, and how many entries it adds between two snapshots. */

@@ -1,5 +1,4 @@
-import { exchangerFor, isRecord, type Node, type NodeStatus, type Run } from '../../src/index.js';
-import { pollerFor } from '../../src/internal.js';
+import { exchangerFor, isRecord, pollerFor, type Node, type NodeStatus, type Run } from '../../src/internal.js';
 import { rankedNodes } from '../shared/ranked.js';
 import { peerUrlOf } from './command.js';
 import { Gateway, textOf } from './gateway.js';

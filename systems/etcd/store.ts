@@ -1,4 +1,4 @@
-import { FaultlineError, isRecord } from '../../src/index.js';
+import { FaultlineError, isRecord } from '../../src/internal.js';
 import type { Answer, Gateway } from './gateway.js';
 
 /** A key's value, which can be any JSON. */

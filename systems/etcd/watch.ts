@@ -2,7 +2,7 @@
 import { request, type ClientRequest, type IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import { z } from 'zod';
-import { messageOf, type Endpoint } from '../../src/index.js';
+import { messageOf, type Endpoint } from '../../src/internal.js';
 
 /** A node that lost its power has closed no connection. Only a probe shows that the watch is gone. */
 const PROBE_MS = 1000;

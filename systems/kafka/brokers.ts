@@ -1,6 +1,5 @@
 /** Finds out which broker each node is. Advertised addresses cannot tell, because they may lead elsewhere. */
-import { labelOf, type Node } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { labelOf, plural, type Node } from '../../src/internal.js';
 import { refusal, unrelated, withClients } from '../deployed.js';
 import { isKafkaError, Link } from './link.js';
 import { brokerConfigs, metadata, needsLogin, unknownRequests, type Configs, type Metadata } from './requests.js';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { Writer } from '@platformatic/kafka';
 import { describe, expect, it } from 'vitest';
-import type { Node } from '../../src/index.js';
+import type { Node } from '../../src/internal.js';
 import type { Broker } from './brokers.js';
 import { KafkaClient } from './client.js';
 

@@ -1,5 +1,4 @@
-import { labelOf, type Call, type Client, type Node, type Outcome } from '../../src/index.js';
-import { opErrorOf } from '../../src/internal.js';
+import { labelOf, opErrorOf, type Call, type Client, type Node, type Outcome } from '../../src/internal.js';
 import type { Broker } from './brokers.js';
 import { isKafkaError, KafkaError, Link } from './link.js';
 import { fetch, metadata, produce } from './requests.js';

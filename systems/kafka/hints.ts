@@ -1,4 +1,4 @@
-import type { DatabaseHints } from '../../src/index.js';
+import type { DatabaseHints } from '../../src/internal.js';
 import { clientListeners } from './listeners.js';
 
 /** How to spot Kafka and Redpanda among the services of a project. */

@@ -1,11 +1,11 @@
 import {
   defineDatabase,
+  plural,
   type ClientAdapter,
   type DatabaseFacts,
   type DeployedSystem,
   type Node,
-} from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { firstBytes, namespaceOf } from '../deployed.js';
 import { DAMAGE } from '../shared/databases.js';
 import { brokersOf, type Broker } from './brokers.js';

@@ -1,8 +1,7 @@
 /** A connection to one node. The driver's own clients are not used, because they follow advertised addresses. */
 import type * as Kafka from '@platformatic/kafka';
 import type * as Apis from '@platformatic/kafka/apis';
-import { isRecord, type Node } from '../../src/index.js';
-import { heeding } from '../../src/internal.js';
+import { heeding, isRecord, type Node } from '../../src/internal.js';
 
 export type Driver = typeof Apis &
   Pick<typeof Kafka, 'Connection' | 'NetworkError' | 'ResponseError' | 'protocolAPIsById'>;

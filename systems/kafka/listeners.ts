@@ -1,5 +1,5 @@
 /** Reads the listeners of a Kafka or Redpanda broker from the settings of its service. */
-import type { ListenerHints } from '../../src/index.js';
+import type { ListenerHints } from '../../src/internal.js';
 
 type Setting = (name: string) => string;
 

@@ -1,6 +1,5 @@
 /** Each partition is a group of its replicas, and the controllers are another. Every node tells its own view. */
-import type { GroupStatus, Node, NodeStatus } from '../../src/index.js';
-import { LOG_PARTITIONS } from '../../src/internal.js';
+import { LOG_PARTITIONS, type GroupStatus, type Node, type NodeStatus } from '../../src/internal.js';
 import { isContainer } from '../deployed.js';
 import type { Broker } from './brokers.js';
 import { isKafkaError, Link } from './link.js';

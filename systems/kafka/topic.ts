@@ -1,6 +1,5 @@
 /** The topic of a run. Its replicas are only on the run's nodes, so that no client needs an advertised address. */
-import { labelOf, type Key, type Run } from '../../src/index.js';
-import { LOG_PARTITIONS, plural, retry } from '../../src/internal.js';
+import { labelOf, LOG_PARTITIONS, plural, retry, type Key, type Run } from '../../src/internal.js';
 import { namespaceOf, refusal, removeData } from '../deployed.js';
 import type { Broker } from './brokers.js';
 import { askOnce, isKafkaError, type Request } from './link.js';

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isUsageError } from '../../src/index.js';
-import { Failed } from '../../src/internal.js';
+import { Failed, isUsageError } from '../../src/internal.js';
 import type { Sql } from '../sql/session.js';
 import { leadsGroup, membershipOf, viewOf, withOnlineReads } from './group.js';
 import { topology, type MysqlServer } from './known.js';

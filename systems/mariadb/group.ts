@@ -1,4 +1,4 @@
-import { failed } from '../../src/index.js';
+import { failed } from '../../src/internal.js';
 import type { Table } from '../sql/client.js';
 import { codeOf, type Sql } from '../sql/session.js';
 import { mysqlDialect, show } from './dialect.js';

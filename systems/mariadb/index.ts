@@ -1,4 +1,4 @@
-import { defineSystem, type Node } from '../../src/index.js';
+import { defineSystem, type Node } from '../../src/internal.js';
 import { MARIADB_LOGS } from '../shared/log-patterns.js';
 import { bundledSql } from '../sql/bundled.js';
 import { hasTransactions } from '../sql/isolation.js';
@@ -34,11 +34,11 @@ export const mariadbSystem = defineSystem({
   // Joining can take several membership timeouts and a full state transfer.
   recoveryMs: 90_000,
   unbearable: {
-    'disk lost-directory': 'a MariaDB node that has lost its files must be set up again',
-    'disk bit-flip': DAMAGED,
-    'disk truncate': DAMAGED,
-    'disk misdirected-write': DAMAGED,
-    'disk lost-write': DAMAGED,
+    'disk/lost-directory': 'a MariaDB node that has lost its files must be set up again',
+    'disk/bit-flip': DAMAGED,
+    'disk/truncate': DAMAGED,
+    'disk/misdirected-write': DAMAGED,
+    'disk/lost-write': DAMAGED,
   },
   survivesPower: ({ flush }, nodes = 1) => {
     if (flush !== 1) return `with innodb_flush_log_at_trx_commit=${flush}, MariaDB ${FLUSHES_RARELY}; use -o flush=1`;

@@ -1,5 +1,4 @@
-import { FaultlineError, type Node } from '../../src/index.js';
-import { SeparateServers } from '../../src/internal.js';
+import { FaultlineError, SeparateServers, type Node } from '../../src/internal.js';
 import { builtIn, CHOOSE_NODES, firstBytes, isContainer, refusal, variable } from '../deployed.js';
 import { isolationOption } from '../sql/isolation.js';
 import { knownSqlDatabase, labelsOf, replicated } from '../sql/known.js';

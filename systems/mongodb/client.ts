@@ -1,13 +1,14 @@
 import {
+  ADMIN,
   defineClient,
   messageOf,
+  retry,
   type Call,
   type Client,
   type ClientAdapter,
   type Node,
   type Run,
-} from '../../src/index.js';
-import { ADMIN, retry } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { namespaceOf, refusal, removeData, withClients } from '../deployed.js';
 import { Collection, SETUP_MS } from './collection.js';
 import { concernsOf } from './concerns.js';

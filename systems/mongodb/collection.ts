@@ -1,5 +1,4 @@
-import { changesData, labelOf, messageOf, type Call, type Node, type Run } from '../../src/index.js';
-import { BANK } from '../../src/internal.js';
+import { BANK, changesData, labelOf, messageOf, type Call, type Node, type Run } from '../../src/internal.js';
 import { namespaceOf, withClients } from '../deployed.js';
 import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { concernsOf, type Concerns } from './concerns.js';

@@ -1,6 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import type { Node } from '../../src/index.js';
-import { NeedsClient } from '../../src/internal.js';
+import { NeedsClient, type Node } from '../../src/internal.js';
 import { Connections, type Hello } from './connections.js';
 import { knownMongodb } from './known.js';
 

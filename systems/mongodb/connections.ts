@@ -1,8 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { ClientSession, Document, MongoClient } from 'mongodb';
 import { z } from 'zod';
-import { failed, isRecord, realClock, type Node } from '../../src/index.js';
-import { heeding, stretched } from '../../src/internal.js';
+import { failed, heeding, isRecord, realClock, stretched, type Node } from '../../src/internal.js';
 import { httpUrlOf } from '../deployed.js';
 import { refusalByMember, rethrow, type Refusal } from './errors.js';
 

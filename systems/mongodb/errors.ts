@@ -1,6 +1,6 @@
 /** Which errors prove that a command, sent once, had no effect. */
 import type { Document } from 'mongodb';
-import { failed, isRecord, messageOf } from '../../src/index.js';
+import { failed, isRecord, messageOf } from '../../src/internal.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 

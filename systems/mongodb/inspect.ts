@@ -1,5 +1,4 @@
-import type { DatabaseFacts, Node } from '../../src/index.js';
-import { andList, formatDuration, plural } from '../../src/internal.js';
+import { andList, formatDuration, plural, type DatabaseFacts, type Node } from '../../src/internal.js';
 import { unrelated, withClients } from '../deployed.js';
 import { compatibleSummary, severalWriters, testedWith, type Compatible } from '../shared/compatible.js';
 import { compatibleOf } from './compatible.js';

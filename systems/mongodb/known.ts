@@ -1,4 +1,4 @@
-import { defineAdmin, defineDatabase, type DeployedSystem, type Key } from '../../src/index.js';
+import { defineAdmin, defineDatabase, type DeployedSystem, type Key } from '../../src/internal.js';
 import { firstBytes, namespaceOf } from '../deployed.js';
 import { unknownSurvival, untestedAdvice, type Compatible } from '../shared/compatible.js';
 import { MONGODB_LOGS } from '../shared/log-patterns.js';

@@ -1,5 +1,5 @@
 /** Finds the account that faultline works with. */
-import type { Node } from '../../src/index.js';
+import type { Node } from '../../src/internal.js';
 import { distinct, loginRefused, variable } from '../deployed.js';
 import { Connections, type Account, type Send } from './connections.js';
 import { isDenied } from './errors.js';

@@ -1,5 +1,5 @@
 /** What the nodes say about themselves, and whether they are a working replica set. */
-import { FaultlineError, labelOf, messageOf, type Node } from '../../src/index.js';
+import { FaultlineError, labelOf, messageOf, type Node } from '../../src/internal.js';
 import { refusal, unrelated } from '../deployed.js';
 import { Connections, type Hello } from './connections.js';
 

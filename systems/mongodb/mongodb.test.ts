@@ -1,7 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { realClock, type Node } from '../../src/index.js';
-import { Failed } from '../../src/internal.js';
+import { Failed, realClock, type Node } from '../../src/internal.js';
 import { adviceOf, concernsOf, conditionsOf, lossOf } from './concerns.js';
 import type { Send } from './connections.js';
 import { refusalByMember, refusalByRouter, rethrow } from './errors.js';

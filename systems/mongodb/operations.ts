@@ -1,6 +1,5 @@
 import type { Document } from 'mongodb';
-import { failed, messageOf, type Call, type Clock, type Key } from '../../src/index.js';
-import { BANK, Failed } from '../../src/internal.js';
+import { BANK, Failed, failed, messageOf, type Call, type Clock, type Key } from '../../src/internal.js';
 import type { Concerns } from './concerns.js';
 import { batchOf, type Send, type Session } from './connections.js';
 

@@ -1,7 +1,6 @@
 /** Reads the settings of a replica set. */
 import { z } from 'zod';
-import { messageOf } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { messageOf, plural } from '../../src/internal.js';
 import type { Hello, Send } from './connections.js';
 import { isDenied } from './errors.js';
 import { writeConcernSchema, type Settings } from './settings.js';

@@ -1,4 +1,4 @@
-import { failed, NS_PER_MS, type Clock, type Node } from '../../src/index.js';
+import { failed, NS_PER_MS, type Clock, type Node } from '../../src/internal.js';
 import type { Concerns } from './concerns.js';
 import type { Connections, Hello } from './connections.js';
 

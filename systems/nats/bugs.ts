@@ -1,4 +1,4 @@
-import type { BugInfo } from '../../src/index.js';
+import type { BugInfo } from '../../src/internal.js';
 
 /** Ways of using JetStream that break guarantees a user may take for granted. */
 export const NATS_BUGS = [

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { failed, FaultlineError, messageOf, type Clock, type Endpoint } from '../../src/index.js';
+import { failed, FaultlineError, messageOf, type Clock, type Endpoint } from '../../src/internal.js';
 import { encodeMessage, lineParser, type Message, type ServerLine } from './wire.js';
 
 /** The CONNECT options, which identify the client and the protocol features it supports. */

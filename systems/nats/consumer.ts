@@ -1,5 +1,4 @@
-import { failed, FaultlineError, isRecord, messageOf, type Key } from '../../src/index.js';
-import { isDoomed } from '../../src/internal.js';
+import { failed, FaultlineError, isDoomed, isRecord, messageOf, type Key } from '../../src/internal.js';
 import type { NatsConnection } from './connection.js';
 import { ask, recordOf, subjectOf, valueIn } from './stream.js';
 import type { Message } from './wire.js';

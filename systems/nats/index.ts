@@ -6,7 +6,7 @@ import {
   type CommandLine,
   type Node,
   type Run,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { NATS_LOGS } from '../shared/log-patterns.js';
 import { adviceOf } from './advice.js';
 import { NATS_BUGS } from './bugs.js';
@@ -42,7 +42,7 @@ export const natsSystem = defineSystem({
   workloadsIfNamed: ['log', 'queue'],
   ...NATS_LOGS,
   packages: ['nats-server'],
-  unbearable: { 'disk lost-directory': 'a NATS server with an empty data folder starts over under its old name' },
+  unbearable: { 'disk/lost-directory': 'a NATS server with an empty data folder starts over under its old name' },
   onlyIfNamed: { race: 'an election in NATS takes four to nine seconds, so a steered round takes about twenty' },
   survivesPower,
   advice: (options, workload, nodes) => adviceOf(workload, survivesPower(options), mayDiverge(options, nodes)),

@@ -4,14 +4,14 @@ import {
   isRecord,
   labelOf,
   messageOf,
+  plural,
   realClock,
   within,
   type DatabaseFacts,
   type Node,
   type NodeStatus,
   type Run,
-} from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+} from '../../src/internal.js';
 import {
   builtIn,
   firstBytes,

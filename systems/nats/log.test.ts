@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { realClock } from '../../src/index.js';
+import { realClock } from '../../src/internal.js';
 import { NatsConnection } from './connection.js';
 import { NatsLog } from './log.js';
 import { delivering, isPull } from './testing/fake-consumer.js';

@@ -1,4 +1,4 @@
-import { type Clock, type Key } from '../../src/index.js';
+import type { Clock, Key } from '../../src/internal.js';
 import type { NatsConnection } from './connection.js';
 import {
   CONSUMER_TTL_NS,

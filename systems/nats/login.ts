@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { Node } from '../../src/index.js';
+import type { Node } from '../../src/internal.js';
 import { distinct, flag, perNode, unquoted, variable } from '../deployed.js';
 
 /** The credentials in a CONNECT message. */

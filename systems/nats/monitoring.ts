@@ -1,4 +1,4 @@
-import type { Node } from '../../src/index.js';
+import type { Node } from '../../src/internal.js';
 import { flag, isContainer, perNode } from '../deployed.js';
 import { configOf, VALUE, valueAt } from './login.js';
 import { monitoringAt, type Monitoring } from './status.js';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { realClock, type Call, type Client, type ClientContext, type Outcome, type Run } from '../../src/index.js';
+import { realClock, type Call, type Client, type ClientContext, type Outcome, type Run } from '../../src/internal.js';
 import { BREAK, FakeNats, NO_RESPONDERS, SILENCE, type Behaviour, type Published } from './testing/fake-server.js';
 import { natsClients } from './nats-client.js';
 

@@ -9,7 +9,7 @@ import {
   type Key,
   type Node,
   type Run,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { NatsConnection, type Target } from './connection.js';
 import { messagesUpTo, notRead } from './consumer.js';
 import { NatsLog } from './log.js';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { realClock } from '../../src/index.js';
+import { realClock } from '../../src/internal.js';
 import { NatsConnection } from './connection.js';
 import { OwnCopy } from './own-copy.js';
 import { delivering, isPull } from './testing/fake-consumer.js';

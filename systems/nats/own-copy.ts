@@ -1,5 +1,4 @@
-import { failed, isRecord, NS_PER_MS, type Clock, type Key } from '../../src/index.js';
-import { groupBy, NO_REPLICA } from '../../src/internal.js';
+import { failed, groupBy, isRecord, NO_REPLICA, NS_PER_MS, type Clock, type Key } from '../../src/internal.js';
 import type { NatsConnection } from './connection.js';
 import { createReaderAt, pull, removeReader, requireInTurn, type Delivery } from './consumer.js';
 import { ask, subjectOf } from './stream.js';

@@ -1,4 +1,4 @@
-import type { Node } from '../../src/index.js';
+import type { Node } from '../../src/internal.js';
 import { configOf, VALUE, valueAt } from './login.js';
 
 /** `sync_interval` came with 2.10.0, but applies to the Raft logs only since this version. */

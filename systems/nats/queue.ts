@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { z } from 'zod';
-import { failed, FaultlineError, messageOf, type Clock } from '../../src/index.js';
+import { failed, FaultlineError, messageOf, type Clock } from '../../src/internal.js';
 import type { NatsConnection } from './connection.js';
 import { Durable, notRead } from './consumer.js';
 import { ask, publish } from './stream.js';

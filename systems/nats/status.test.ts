@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import { within, type Node } from '../../src/index.js';
+import { within, type Node } from '../../src/internal.js';
 import { canBePolled } from './monitoring.js';
 import { monitoringAt, streamStatus } from './status.js';
 

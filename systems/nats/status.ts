@@ -1,4 +1,4 @@
-import { exchangerFor, isRecord, type Endpoint, type Node, type NodeStatus, type Run } from '../../src/index.js';
+import { exchangerFor, isRecord, type Endpoint, type Node, type NodeStatus, type Run } from '../../src/internal.js';
 import { rankedNodes } from '../shared/ranked.js';
 import { STREAM } from './stream.js';
 

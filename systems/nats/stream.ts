@@ -1,4 +1,4 @@
-import { failed, FaultlineError, isRecord, type Key } from '../../src/index.js';
+import { failed, FaultlineError, isRecord, type Key } from '../../src/internal.js';
 import type { NatsConnection } from './connection.js';
 import { headerOf, type Message } from './wire.js';
 

@@ -1,4 +1,4 @@
-import { isRecord } from '../../src/index.js';
+import { isRecord } from '../../src/internal.js';
 import { StreamParser, type Read } from '../shared/stream-parser.js';
 
 /** A protocol line from the server. */

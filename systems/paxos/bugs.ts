@@ -1,4 +1,4 @@
-import type { ControlInfo } from '../../src/index.js';
+import type { ControlInfo } from '../../src/internal.js';
 import type { CoreBug } from './core/rules/bug.js';
 import { CORE_BUGS } from './core/rules/catalogue.js';
 

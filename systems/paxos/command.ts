@@ -1,4 +1,4 @@
-import { FaultlineError, type Node, type Run } from '../../src/index.js';
+import { FaultlineError, type Node, type Run } from '../../src/internal.js';
 import { addressText } from '../shared/flags.js';
 import { serveCommand } from '../shared/service.js';
 import { paxosOptions, type PaxosOptions } from './paxos-options.js';

@@ -1,4 +1,4 @@
-import type { NodeStatus, System } from '../../src/index.js';
+import type { NodeStatus, System } from '../../src/internal.js';
 import { SERVICE_LOGS } from '../shared/log-patterns.js';
 import { initNode, serviceDefaults, STATUS_MS } from '../shared/service.js';
 import { PAXOS_BUGS, PAXOS_CONTROLS } from './bugs.js';

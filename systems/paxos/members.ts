@@ -7,7 +7,7 @@ import {
   type Members,
   type Node,
   type Run,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { initNode } from '../shared/service.js';
 import { PROGRAM, quorumsOf, startNode } from './command.js';
 import { paxosOptions } from './paxos-options.js';

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { HttpClient, realClock, within, type Endpoint } from '../../src/index.js';
+import { HttpClient, realClock, within, type Endpoint } from '../../src/internal.js';
 import { attemptOf, SessionClient } from './paxos-client.js';
 
 const ATTEMPT_MS = 1000;

@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import {
+  DELETE_KEY,
   exchangerFor,
   isRecord,
+  READ_REPLICA,
   type Call,
   type Client,
   type ClientAdapter,
@@ -13,8 +15,7 @@ import {
   type OpError,
   type Outcome,
   type Run,
-} from '../../src/index.js';
-import { DELETE_KEY, READ_REPLICA } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { compiledWhenHot } from '../shared/compiled.js';
 import { paxosOptions, type PaxosOptions } from './paxos-options.js';
 

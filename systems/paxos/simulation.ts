@@ -1,4 +1,4 @@
-import type { MessageWords, Random, Simulation } from '../../src/index.js';
+import type { MessageWords, Random, Simulation } from '../../src/internal.js';
 import { runSimulated, sortOf, type Envelope } from '../shared/sim-machine.js';
 import { ballotText, type Command, type Message, type Request, type Slot } from './core/index.js';
 import { paxosOptions } from './paxos-options.js';

@@ -1,5 +1,4 @@
-import { failed, isRecord } from '../../src/index.js';
-import { DELETE_KEY, READ_REPLICA } from '../../src/internal.js';
+import { DELETE_KEY, failed, isRecord, READ_REPLICA } from '../../src/internal.js';
 import type { Dialect, Table } from '../sql/client.js';
 import { atLevel } from '../sql/level.js';
 import type { Driver, Sql } from '../sql/session.js';

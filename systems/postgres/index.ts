@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { defineSystem } from '../../src/index.js';
+import { defineSystem } from '../../src/internal.js';
 import { DAMAGE } from '../shared/databases.js';
 import { POSTGRES_LOGS } from '../shared/log-patterns.js';
 import { bundledSql } from '../sql/bundled.js';

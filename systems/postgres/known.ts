@@ -1,6 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { messageOf, type Node } from '../../src/index.js';
-import { andList, hasDisposableData } from '../../src/internal.js';
+import { andList, hasDisposableData, messageOf, type Node } from '../../src/internal.js';
 import { builtIn, CHOOSE_NODES, firstBytes, isContainer, refusal, variable } from '../deployed.js';
 import type { Table } from '../sql/client.js';
 import { knownSqlDatabase, labelsOf, replicated } from '../sql/known.js';

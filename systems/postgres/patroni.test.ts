@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { realClock, type Node, type Run } from '../../src/index.js';
+import { realClock, type Node, type Run } from '../../src/internal.js';
 import { knownSqlDatabase } from '../sql/known.js';
 import { accounts, POSTGRES } from './known.js';
 

@@ -1,4 +1,4 @@
-import { isRecord, type Node } from '../../src/index.js';
+import { isRecord, type Node } from '../../src/internal.js';
 import type { Topology } from '../sql/server.js';
 import { codeOf, type Account, type Sql } from '../sql/session.js';
 

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { FaultlineError, type CommandLine, type ExecResult, type Node, type Run } from '../../src/index.js';
+import { FaultlineError, type CommandLine, type ExecResult, type Node, type Run } from '../../src/internal.js';
 import type { Login } from '../sql/session.js';
 
 type Script = 'prologue' | 'install-primary' | 'install-standby' | 'start';

@@ -1,5 +1,5 @@
 import type { ChannelModel, ConfirmChannel, connect as amqpConnect, Options } from 'amqplib';
-import { failed, heeding, messageOf } from '../../src/index.js';
+import { failed, heeding, messageOf } from '../../src/internal.js';
 
 /** A server's address, with credentials and a virtual host unless they are the defaults. */
 export type Broker = Options.Connect;

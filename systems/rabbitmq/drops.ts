@@ -1,5 +1,4 @@
-import type { Call, Client, FaultlineError, Outcome, Run } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { plural, type Call, type Client, type FaultlineError, type Outcome, type Run } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
 import { RECOVERY_MS } from './index.js';
 import { EXEMPT, limitReached, type Policy } from './policy.js';

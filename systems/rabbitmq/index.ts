@@ -1,4 +1,4 @@
-import { defineSystem, type Node, type Run } from '../../src/index.js';
+import { defineSystem, type Node, type Run } from '../../src/internal.js';
 import { forKinds, LOSSES } from '../shared/advice.js';
 import { RABBITMQ_LOGS } from '../shared/log-patterns.js';
 import { UNSYNCED_CLASSIC, UNSYNCED_METADATA } from './power.js';
@@ -37,11 +37,11 @@ export const rabbitmqSystem = defineSystem({
   ...RABBITMQ_LOGS,
   packages: ['rabbitmq-server'],
   unbearable: {
-    'disk lost-directory': 'a RabbitMQ node that has lost its data must be removed and added again',
-    'race second-winner': MNESIA,
-    'race unheard-winner': MNESIA,
-    'race half-caught-up': MNESIA,
-    'race comeback': MNESIA,
+    'disk/lost-directory': 'a RabbitMQ node that has lost its data must be removed and added again',
+    'race/second-winner': MNESIA,
+    'race/unheard-winner': MNESIA,
+    'race/half-caught-up': MNESIA,
+    'race/comeback': MNESIA,
   },
   onlyIfNamed: { race: SLOW_RACES },
   survivesPower: (options) => (isMirrored(options) ? UNSYNCED_CLASSIC : UNSYNCED_METADATA),

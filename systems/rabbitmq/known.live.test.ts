@@ -1,6 +1,6 @@
 // @module-tag long
 import { expect, it, vi } from 'vitest';
-import { realClock, within, type Node, type Run } from '../../src/index.js';
+import { realClock, within, type Node, type Run } from '../../src/internal.js';
 import { longerRuns } from '../../tests/long-runs.js';
 import { knownRabbitmq } from './known.js';
 import { Listeners } from './listeners.js';

@@ -1,6 +1,6 @@
 // @module-tag own-process
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { EXIT, within, type Node, type Run } from '../../src/index.js';
+import { EXIT, within, type Node, type Run } from '../../src/internal.js';
 import type { Broker } from './connection.js';
 import { knownRabbitmq } from './known.js';
 import type { Limits } from './policy.js';

@@ -1,13 +1,13 @@
 import {
   labelOf,
   messageOf,
+  plural,
   type ClientAdapter,
   type DatabaseFacts,
   type DeployedSystem,
   type Node,
   type Run,
-} from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+} from '../../src/internal.js';
 import {
   builtIn,
   firstBytes,

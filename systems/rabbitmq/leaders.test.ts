@@ -1,6 +1,7 @@
 // @module-tag own-process
 import { expect, it, vi } from 'vitest';
-import type { ClientAdapter, Run } from '../../src/index.js';
+import { BORROWED_NODES, OWN_NODES } from '../../src/control/ownership.js';
+import type { ClientAdapter, Run } from '../../src/internal.js';
 import { hasSlowManagement, leaderParts, leaderRanking } from './leaders.js';
 import { Listeners } from './listeners.js';
 
@@ -30,7 +31,11 @@ it.each([
     if (!works) throw new Error('no rabbitmqctl');
   });
   const nodes = ['n1', 'n2'].map((name) => ({ name, instance: { hosts: () => [name] } }));
-  const run = { cluster: { provider, nodes }, nemeses: ['kill'], log: () => undefined } as unknown as Run;
+  const run = {
+    cluster: { ownership: provider === 'attach' ? BORROWED_NODES : OWN_NODES, nodes },
+    nemeses: ['kill'],
+    log: () => undefined,
+  } as unknown as Run;
   const isSlow = hasSlowManagement(version);
   const parts = leaderParts({} as ClientAdapter, { isSteered: false, hasManagement: true, isSlow });
   const { signal } = new AbortController();

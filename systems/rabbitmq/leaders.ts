@@ -1,5 +1,11 @@
-import { messageOf, type ClientAdapter, type DeployedSystem, type Node, type Run } from '../../src/index.js';
-import { hasDisposableData } from '../../src/internal.js';
+import {
+  hasDisposableData,
+  messageOf,
+  type ClientAdapter,
+  type DeployedSystem,
+  type Node,
+  type Run,
+} from '../../src/internal.js';
 import { Listeners } from './listeners.js';
 import { describeQueue } from './management.js';
 import { isMirrored } from './rabbitmq-options.js';

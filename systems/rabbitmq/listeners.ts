@@ -1,4 +1,12 @@
-import { heeding, labelOf, messageOf, whyUnreachable, type Node, type NodeStatus, type Run } from '../../src/index.js';
+import {
+  heeding,
+  labelOf,
+  messageOf,
+  whyUnreachable,
+  type Node,
+  type NodeStatus,
+  type Run,
+} from '../../src/internal.js';
 import { isContainer, namespaceOf, refusal, withClients } from '../deployed.js';
 import { accountOf } from './login.js';
 import { queueResource, statusAt, statusLoop } from './status.js';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { FaultlineError, labelOf, messageOf, type Node } from '../../src/index.js';
+import { FaultlineError, labelOf, messageOf, type Node } from '../../src/internal.js';
 import { isContainer, outputOf, perNode, refusal, unquoted, variable, wordAfter } from '../deployed.js';
 import { Connection, type AmqpSession, type Broker } from './connection.js';
 

@@ -1,4 +1,4 @@
-import { isRecord, realClock, type Node, type Run } from '../../src/index.js';
+import { isRecord, realClock, type Node, type Run } from '../../src/internal.js';
 import { httpUrlOf, isContainer, namespaceOf, refusal } from '../deployed.js';
 import { accountOf } from './login.js';
 

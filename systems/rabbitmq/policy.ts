@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { FaultlineError, Node, Run } from '../../src/index.js';
+import type { FaultlineError, Node, Run } from '../../src/internal.js';
 import { namespaceOf, outputOf, refusal } from '../deployed.js';
 import { accountOf } from './login.js';
 import { describeQueue } from './management.js';

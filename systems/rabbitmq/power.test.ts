@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Node } from '../../src/index.js';
+import type { Node } from '../../src/internal.js';
 import { powerRisk } from './power.js';
 
 it.each([

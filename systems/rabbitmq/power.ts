@@ -1,4 +1,4 @@
-import { labelOf, type Node } from '../../src/index.js';
+import { labelOf, type Node } from '../../src/internal.js';
 
 export const UNSYNCED_CLASSIC = 'a classic queue may confirm a message before it is synced; use -o queue=quorum';
 /** Erlang repairs a DETS file, such as Mnesia's schema, by renaming an unsynced copy over it. */

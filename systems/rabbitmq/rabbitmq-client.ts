@@ -1,5 +1,5 @@
 import type { Message } from 'amqplib';
-import { defineClient, failed, type ClientAdapter, type Node, type Run } from '../../src/index.js';
+import { defineClient, failed, type ClientAdapter, type Node, type Run } from '../../src/internal.js';
 import { Connection, type Broker, type AmqpSession } from './connection.js';
 import { isMirrored } from './rabbitmq-options.js';
 

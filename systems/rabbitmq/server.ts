@@ -1,4 +1,4 @@
-import { FaultlineError, type CommandLine, type Node, type Run } from '../../src/index.js';
+import { FaultlineError, type CommandLine, type Node, type Run } from '../../src/internal.js';
 import { QUEUE } from './rabbitmq-client.js';
 import type { RabbitmqOptions } from './rabbitmq-options.js';
 import { statusServer } from './status.js';

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import type { Endpoint, Node, NodeStatus } from '../../src/index.js';
+import type { Endpoint, Node, NodeStatus } from '../../src/internal.js';
 import { QUEUE } from './rabbitmq-client.js';
 
 /** How long the queue's Raft server has to answer, in milliseconds. It may be busy recovering its log. */

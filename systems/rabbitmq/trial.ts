@@ -1,4 +1,4 @@
-import { FaultlineError, labelOf, messageOf, type Node, type Run } from '../../src/index.js';
+import { FaultlineError, labelOf, messageOf, type Node, type Run } from '../../src/internal.js';
 import { namespaceOf, refusal } from '../deployed.js';
 import type { AmqpSession } from './connection.js';
 import { at } from './login.js';

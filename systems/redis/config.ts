@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { announcedBy, majoritySize, type Node, type Run } from '../../src/index.js';
+import { announcedBy, majoritySize, type Node, type Run } from '../../src/internal.js';
 import { redisOptions, type RedisOptions } from './redis-options.js';
 
 /** The name of the single master group that the sentinels monitor. */

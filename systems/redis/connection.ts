@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { FaultlineError, messageOf, type Endpoint } from '../../src/index.js';
+import { FaultlineError, messageOf, type Endpoint } from '../../src/internal.js';
 import type { StreamParser } from '../shared/stream-parser.js';
 import { encodeCommand, replyParser, type Command, type Encoding, type Reply } from './resp.js';
 

@@ -1,4 +1,4 @@
-import { FaultlineError, messageOf, waitUntil, type Node, type Run, type System } from '../../src/index.js';
+import { FaultlineError, messageOf, waitUntil, type Node, type Run, type System } from '../../src/internal.js';
 import { REDIS_LOGS } from '../shared/log-patterns.js';
 import { sentinelConfig, serverConfig } from './config.js';
 import { askOnce } from './connection.js';

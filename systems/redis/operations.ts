@@ -1,5 +1,4 @@
-import type { Call, OpError, Outcome } from '../../src/index.js';
-import { DELETE_KEY, READ_REPLICA } from '../../src/internal.js';
+import { DELETE_KEY, READ_REPLICA, type Call, type OpError, type Outcome } from '../../src/internal.js';
 import type { RedisOptions } from './redis-options.js';
 import { ReplyError, type Reply } from './resp.js';
 

@@ -7,7 +7,7 @@ import {
   type Node,
   type Outcome,
   type Run,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { redisClients } from './redis-client.js';
 import { FakeServer } from './testing/fake-server.js';
 

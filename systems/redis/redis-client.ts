@@ -1,5 +1,8 @@
 import {
+  EVENTUAL,
   messageOf,
+  NO_REPLICA,
+  READ_REPLICA,
   waitUntil,
   type Call,
   type Client,
@@ -9,8 +12,7 @@ import {
   type Node,
   type Outcome,
   type Run,
-} from '../../src/index.js';
-import { EVENTUAL, NO_REPLICA, READ_REPLICA } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { RedisConnection, type Exchange } from './connection.js';
 import { needsOlder, operationOf, OPERATIONS, outcomeOf, type RedisOperation } from './operations.js';
 import { redisOptions, type RedisOptions } from './redis-options.js';

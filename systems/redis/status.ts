@@ -1,4 +1,4 @@
-import { announcedBy, type Node, type NodeStatus, type Run } from '../../src/index.js';
+import { announcedBy, type Node, type NodeStatus, type Run } from '../../src/internal.js';
 import { rankedNodes } from '../shared/ranked.js';
 import { GROUP } from './config.js';
 import { askOnce } from './connection.js';

@@ -1,6 +1,5 @@
 /** Requests and traffic may cost money, so a run at an address has limits, which it states beforehand. */
-import type { Run } from '../../src/index.js';
-import { LARGEST_OBJECT_BYTES, MEBIBYTE, plural, showCount } from '../../src/internal.js';
+import { LARGEST_OBJECT_BYTES, MEBIBYTE, plural, showCount, type Run } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
 import type { Meter } from './connection.js';
 

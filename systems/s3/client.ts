@@ -1,6 +1,15 @@
 /** Performs the operations of the workloads on objects, and tells which errors prove that a write had no effect. */
-import { isUsageError, messageOf, type Call, type Client, type Node, type Outcome } from '../../src/index.js';
-import { CONDITION_REFUSED, objectPartOf, shapeOf } from '../../src/internal.js';
+import {
+  CONDITION_REFUSED,
+  isUsageError,
+  messageOf,
+  objectPartOf,
+  shapeOf,
+  type Call,
+  type Client,
+  type Node,
+  type Outcome,
+} from '../../src/internal.js';
 import type { Bucket, Condition, Upload } from './bucket.js';
 import { NotSent, S3Error } from './connection.js';
 import { contentsOf, valueIn } from './contents.js';

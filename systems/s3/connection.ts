@@ -1,8 +1,7 @@
 /** Signed requests to one server. It never repeats a request, follows a redirect or asks anyone else for a key. */
 import { once } from 'node:events';
 import * as http from 'node:http';
-import { messageOf, type Endpoint } from '../../src/index.js';
-import { LARGEST_OBJECT_BYTES } from '../../src/internal.js';
+import { LARGEST_OBJECT_BYTES, messageOf, type Endpoint } from '../../src/internal.js';
 import { parseXml, textOf, type Xml } from './xml.js';
 
 export interface Keys {

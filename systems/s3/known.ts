@@ -1,15 +1,18 @@
 import { z } from 'zod';
 import {
   defineDatabase,
+  isAddressedByUser,
   labelOf,
   messageOf,
+  ownershipOf,
+  plural,
   type DatabaseFacts,
   type DeployedSystem,
   type Endpoint,
   type Node,
+  type Owned,
   type Run,
-} from '../../src/index.js';
-import { isAddressedByUser, ownershipOf, plural, type Owned } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { firstBytes, namespaceOf, refusal, storedSurvival, withClients } from '../deployed.js';
 import { budgetSentence, meterFor } from './budget.js';
 import { S3Client } from './client.js';
@@ -143,7 +146,7 @@ const footprint: NonNullable<DeployedSystem['footprint']> = (id, plan) => {
     bucket === undefined
       ? `to a new bucket, ${namespaceOf({ id })}, and removes it afterward`
       : `under ${namespaceOf({ id })}/ in the bucket ${bucket}, and removes that afterward`;
-  const hasBudget = plan !== undefined && mayCostMoney({ provider: plan.cluster, ownership: plan.ownership });
+  const hasBudget = plan !== undefined && mayCostMoney(plan);
   return hasBudget ? `${place}. ${budgetSentence(plan)}` : place;
 };
 

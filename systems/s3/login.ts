@@ -3,7 +3,7 @@
  * address only with those of faultline's own environment.
  */
 import { z } from 'zod';
-import { FaultlineError, labelOf, messageOf, type Node } from '../../src/index.js';
+import { FaultlineError, labelOf, messageOf, type Node } from '../../src/internal.js';
 import { distinct, flag, isContainer, refusal, variable } from '../deployed.js';
 import { S3Connection, S3Error, type Keys, type Login } from './connection.js';
 import { textOf } from './xml.js';

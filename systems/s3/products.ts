@@ -1,5 +1,5 @@
 /** What differs between the products that speak S3. */
-import type { DatabaseHints, Node, TierHints } from '../../src/index.js';
+import type { DatabaseHints, Node, TierHints } from '../../src/internal.js';
 import { flag, isContainer } from '../deployed.js';
 
 export const SOME_STORE = 'An S3 store';

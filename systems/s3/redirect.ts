@@ -1,4 +1,4 @@
-import { messageOf } from '../../src/index.js';
+import { messageOf } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
 import { S3Error } from './connection.js';
 import { textOf } from './xml.js';

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
+import { BORROWED_NODES } from '../../src/control/ownership.js';
 import { testClock } from '../../clusters/sim/testing/clock.js';
-import type { Run } from '../../src/index.js';
+import type { Run } from '../../src/internal.js';
 import { removeObjects } from './removal.js';
 import type { Session } from './session.js';
 
@@ -22,7 +23,7 @@ it("names the store's refusal, even if the time limit cuts a later attempt short
     uploads: new Set([{ key: 'run/k1' }]),
     bucketAt: () => bucket,
   };
-  const run = { clock, cluster: { provider: 'attach', nodes: [{}] } };
+  const run = { clock, cluster: { provider: 'attach', ownership: BORROWED_NODES, nodes: [{}] } };
 
   const removal = removeObjects(session as unknown as Session, run as unknown as Run);
   await expect(removal).rejects.toThrow('cannot remove photos/run/: 403 AccessDenied');

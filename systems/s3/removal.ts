@@ -1,8 +1,7 @@
 /** Removes what a run has written, and nothing else. */
 import { setMaxListeners } from 'node:events';
 import pMap from 'p-map';
-import type { Node, Run } from '../../src/index.js';
-import { hasDisposableData } from '../../src/internal.js';
+import { hasDisposableData, type Node, type Run } from '../../src/internal.js';
 import { removeData } from '../deployed.js';
 import type { Bucket } from './bucket.js';
 import { S3Error } from './connection.js';

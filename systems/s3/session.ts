@@ -1,6 +1,6 @@
 /** What the clients of one run share. */
 import { z } from 'zod';
-import { labelOf, messageOf, type Node, type Run } from '../../src/index.js';
+import { labelOf, messageOf, type Node, type Run } from '../../src/internal.js';
 import { isContainer, namespaceOf, refusal } from '../deployed.js';
 import { Bucket, type Upload } from './bucket.js';
 import { S3Connection, S3Error, type Login, type Meter } from './connection.js';

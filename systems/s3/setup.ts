@@ -1,6 +1,5 @@
 /** Gives a run its bucket, and waits until every server serves it. */
-import { labelOf, messageOf, type Node, type Run } from '../../src/index.js';
-import { hasDisposableData, retry } from '../../src/internal.js';
+import { hasDisposableData, labelOf, messageOf, retry, type Node, type Run } from '../../src/internal.js';
 import { isContainer, refusal, unrelated, withClients } from '../deployed.js';
 import type { Bucket } from './bucket.js';
 import { NotSent, S3Error } from './connection.js';

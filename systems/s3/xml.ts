@@ -1,5 +1,5 @@
 /** Reads the XML of S3's answers, and writes that of its requests. */
-import { isRecord } from '../../src/index.js';
+import { isRecord } from '../../src/internal.js';
 
 /** The children of an element by name. Every text stays a string. */
 export type Xml = Readonly<Record<string, unknown>>;

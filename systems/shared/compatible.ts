@@ -3,8 +3,7 @@
  * client works on them. Nothing that faultline knows about the original does.
  */
 import { z } from 'zod';
-import type { Node } from '../../src/index.js';
-import { NeedsClient } from '../../src/internal.js';
+import { NeedsClient, type Node } from '../../src/internal.js';
 
 /** A row in the table of a protocol. */
 export interface Product {

@@ -7,9 +7,9 @@ const DAMAGED = 'the server trusts its files, so an operator must restore a dama
 
 /** The disk faults from which such a database does not recover by itself, for a system's `unbearable`. */
 export const DAMAGE = {
-  'disk lost-directory': DAMAGED,
-  'disk bit-flip': DAMAGED,
-  'disk truncate': DAMAGED,
-  'disk misdirected-write': DAMAGED,
-  'disk lost-write': DAMAGED,
+  'disk/lost-directory': DAMAGED,
+  'disk/bit-flip': DAMAGED,
+  'disk/truncate': DAMAGED,
+  'disk/misdirected-write': DAMAGED,
+  'disk/lost-write': DAMAGED,
 };

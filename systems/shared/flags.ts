@@ -1,6 +1,6 @@
 import { parseArgs, type ParseArgsConfig } from 'node:util';
 import type { z } from 'zod';
-import type { Endpoint } from '../../src/index.js';
+import type { Endpoint } from '../../src/internal.js';
 import { SERVER_EXIT, ServerError } from './failure.js';
 
 /** The flags that every server program takes. */

@@ -1,5 +1,5 @@
 /** What the bundled systems and known databases print when they break. Words such as "corrupt" alone say too little. */
-import type { LogPatterns } from '../../src/index.js';
+import type { LogPatterns } from '../../src/internal.js';
 
 /** How Go's runtime ends a program. */
 const GO = [/^panic: /, /^fatal error: /, /^SIG(SEGV|ABRT|BUS|ILL|FPE): /, 'WARNING: DATA RACE'];

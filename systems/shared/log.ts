@@ -1,4 +1,4 @@
-import type { Machine } from '../../src/index.js';
+import type { Machine } from '../../src/internal.js';
 
 /** Writes one line of JSON per event to standard output. */
 export interface Log {

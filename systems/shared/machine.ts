@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { Endpoint, Machine, SimulatedAnswer, SimulatedRequest } from '../../src/index.js';
+import type { Endpoint, Machine, SimulatedAnswer, SimulatedRequest } from '../../src/internal.js';
 import type { DataFolder, DataFolderTools } from './disk/data-folder.js';
 import type { Log } from './log.js';
 

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { realClock, type ClientAdapter, type Node, type Run } from '../../src/index.js';
-import { MEBIBYTE } from '../../src/internal.js';
+import { ownershipOn } from '../../runner/registry/cluster-facts.js';
+import { MEBIBYTE, realClock, type ClientAdapter, type Node, type Run } from '../../src/internal.js';
 import { heedingQuota } from './quota.js';
 
 const { signal } = new AbortController();
@@ -12,7 +12,10 @@ function serverWith(used: number, limit: number, provider = 'at') {
   const setup = vi.fn();
   const inner = { setup, open: async () => ({ invoke: async () => ({ type: 'ok' }) }) } as unknown as ClientAdapter;
   const client = heedingQuota(inner, { setting: 'quota', usageAt: async () => usage });
-  const run = { clock: realClock(), cluster: { provider, nodes: [node] } } as unknown as Run;
+  const run = {
+    clock: realClock(),
+    cluster: { provider, ownership: ownershipOn(provider), nodes: [node] },
+  } as unknown as Run;
   const start = async () => {
     await client.setup?.(run, signal);
     return client.open({ node, process: 0, thread: 0 }, run, signal);

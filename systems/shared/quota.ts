@@ -2,14 +2,15 @@
 import {
   clientNodes,
   FaultlineError,
+  hasDisposableData,
   labelOf,
+  MEBIBYTE,
   NS_PER_MS,
   type Client,
   type ClientAdapter,
   type Node,
   type Run,
-} from '../../src/index.js';
-import { hasDisposableData, MEBIBYTE } from '../../src/internal.js';
+} from '../../src/internal.js';
 
 /** In bytes. Only a positive limit counts. */
 export interface Usage {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Run } from '../../src/index.js';
+import type { Run } from '../../src/internal.js';
 import { rankedNodes } from './ranked.js';
 
 it('lists the nodes that have a rank, highest first, and keeps the order of ties', async () => {

@@ -1,4 +1,4 @@
-import type { Node, Run } from '../../src/index.js';
+import type { Node, Run } from '../../src/internal.js';
 
 /** Asks all nodes at once. Returns the names of those that have a rank, highest first. */
 export async function rankedNodes(run: Run, rankOf: (node: Node) => Promise<number | undefined>): Promise<string[]> {

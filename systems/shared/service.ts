@@ -1,7 +1,14 @@
 /** Adapter helpers for the bundled services, which install and start nodes and read their status. */
 import type { z } from 'zod';
-import { FaultlineError, waitUntil, type ExchangeLimit, type Node, type Run, type System } from '../../src/index.js';
-import { pollerFor } from '../../src/internal.js';
+import {
+  FaultlineError,
+  pollerFor,
+  waitUntil,
+  type ExchangeLimit,
+  type Node,
+  type Run,
+  type System,
+} from '../../src/internal.js';
 import { compiledWhenHot } from './compiled.js';
 import { pieceName, piecesAmong } from './disk/files.js';
 import { COPY, powerLoss } from './disk/power-loss.js';

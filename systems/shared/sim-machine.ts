@@ -1,4 +1,4 @@
-import type { Endpoint, Machine } from '../../src/index.js';
+import type { Endpoint, Machine } from '../../src/internal.js';
 import { lastWords } from './failure.js';
 import type { PeerTransport, Program, ServerMachine, TransportOptions } from './machine.js';
 

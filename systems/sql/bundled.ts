@@ -1,4 +1,4 @@
-import type { Run, SystemDraft } from '../../src/index.js';
+import type { Run, SystemDraft } from '../../src/internal.js';
 import { adviceOf } from './advice.js';
 import { sqlClients, type Dialect, type Servers } from './client.js';
 import { hasTransactions, NAMED_WORKLOADS, promiseOf, sqlBeginOf, type Setup } from './isolation.js';

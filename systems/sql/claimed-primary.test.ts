@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Node } from '../../src/index.js';
+import type { Node } from '../../src/internal.js';
 import { ClaimedPrimary } from './claimed-primary.js';
 
 const [N1, N2] = [{ name: 'n1' } as Node, { name: 'n2' } as Node];

@@ -1,4 +1,4 @@
-import { NS_PER_S, type Node } from '../../src/index.js';
+import { NS_PER_S, type Node } from '../../src/internal.js';
 import type { Claim } from './client.js';
 
 /** How long a primary that no client hears from outranks one with an older term. */

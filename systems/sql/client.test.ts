@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { expect, it } from 'vitest';
-import { realClock, type Node, type Run } from '../../src/index.js';
+import { realClock, type Node, type Run } from '../../src/internal.js';
 import { postgresDialect, postgresTable } from '../postgres/dialect.js';
 import { sqlClients } from './client.js';
 import type { Driver } from './session.js';

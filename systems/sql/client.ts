@@ -1,18 +1,20 @@
 import {
   changesData,
   defineClient,
+  EVENTUAL,
   failed,
   isUsageError,
   labelOf,
   messageOf,
   NS_PER_S,
+  READ_REPLICA,
+  retry,
   type Call,
   type Client,
   type ClientAdapter,
   type Node,
   type Run,
-} from '../../src/index.js';
-import { EVENTUAL, READ_REPLICA, retry } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { refusal, removeData, withClients } from '../deployed.js';
 import { pausingOnce } from './pause.js';
 import { refuseSplitReads } from './read-routes.js';

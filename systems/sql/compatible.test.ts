@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { realClock, type Node, type Run } from '../../src/index.js';
-import { NeedsClient } from '../../src/internal.js';
+import { NeedsClient, realClock, type Node, type Run } from '../../src/internal.js';
 import { MYSQL } from '../mariadb/known.js';
 import { POSTGRES } from '../postgres/known.js';
 import { knownSqlDatabase, type SqlDatabase } from './known.js';

@@ -1,6 +1,5 @@
 /** Servers that speak the protocol of PostgreSQL or MySQL, but run another product. */
-import { FaultlineError } from '../../src/index.js';
-import { andList, plural, SeparateServers } from '../../src/internal.js';
+import { andList, FaultlineError, plural, SeparateServers } from '../../src/internal.js';
 import { CHOOSE_NODES } from '../deployed.js';
 import { forKinds, type Advice } from '../shared/advice.js';
 import { identify, titleOf, untestedAdvice, type Compatible, type Product } from '../shared/compatible.js';

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { ownershipOn } from '../../runner/registry/cluster-facts.js';
 import { promiseOf, type Setup } from './isolation.js';
 import { hasAsyncCommits, setupOf, transactionParts, usualSetup } from './known-transactions.js';
 
@@ -51,7 +52,12 @@ it.each([
     const usual: Setup = { product: 'PostgreSQL', isolation: 'repeatable-read', reads: 'own', layout: 'replicas' };
     const setup = setupOf(usual, 'list-append', options);
     expect(
-      hasAsyncCommits(setup, failover, { workload: 'list-append', systemOptions: options, nemeses }, { provider }),
+      hasAsyncCommits(
+        setup,
+        failover,
+        { workload: 'list-append', systemOptions: options, nemeses },
+        { ownership: ownershipOn(provider) },
+      ),
     ).toBe(skips);
   },
 );

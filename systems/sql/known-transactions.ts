@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import type { DeployedSystem, Run } from '../../src/index.js';
-import { hasDisposableData, type Owned } from '../../src/internal.js';
+import { hasDisposableData, type DeployedSystem, type Owned, type Run } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
 import { forKinds, LOSSES } from '../shared/advice.js';
 import { adviceOf, statementAdvice } from './advice.js';
@@ -105,9 +104,9 @@ export function transactionParts(
         ...forKinds(LOSSES, loss),
       };
     },
-    conditions: (run, provider) => {
+    conditions: (run) => {
       const setup = setupOf(usual, run.workload, run.systemOptions);
-      const mode = hasAsyncCommits(setup, failover, run, { provider, ownership: run.ownership });
+      const mode = hasAsyncCommits(setup, failover, run, { ownership: run.ownership });
       if (setup === undefined) return undefined;
       if (mode === false) return conditionsOf(setup, usual);
       return `${conditionsOf(setup, usual)}\n${ASYNC_COMMITS}${mode === 'flushed' ? FLUSHED : ''}`;

@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { realClock, type Node, type Run } from '../../src/index.js';
+import { ownershipOn } from '../../runner/registry/cluster-facts.js';
+import { realClock, type Node, type Run } from '../../src/internal.js';
 import * as mysql from '../mariadb/known.js';
 import * as postgres from '../postgres/known.js';
 import { knownSqlDatabase } from './known.js';
@@ -150,7 +151,12 @@ describe('inspect', () => {
     const options = system.options?.parse({ isolation: 'REPEATABLE READ' });
     expect(system.promise?.('list-append', options)).toBe('snapshot-isolation');
     expect(system.advice?.('list-append', options)?.['long-fork']).toContain('-o reads=primary');
-    expect(system.conditions?.({ workload: 'list-append', systemOptions: options, nemeses: [] }, 'at')).toBe(
+    expect(
+      system.conditions?.(
+        { workload: 'list-append', systemOptions: options, nemeses: [], ownership: ownershipOn('at') },
+        'at',
+      ),
+    ).toBe(
       'transactions: REPEATABLE READ (the default is READ COMMITTED), at replicas too if they only read. ' +
         'That promises snapshot-isolation.',
     );
@@ -187,7 +193,11 @@ it.each([
   const dialect = { ...postgres.POSTGRES.dialect, driver: async () => async () => sql };
   const database = knownSqlDatabase({ ...postgres.POSTGRES, dialect });
   const { client } = database.system({ summary: '', settings: { account: 0 } }, () => false);
-  const run = { id: 'fl-1', clock: realClock(), cluster: { provider, nodes: nodesWith([{}]) } } as unknown as Run;
+  const run = {
+    id: 'fl-1',
+    clock: realClock(),
+    cluster: { provider, ownership: ownershipOn(provider), nodes: nodesWith([{}]) },
+  } as unknown as Run;
   const refusal = await client.setup?.(run, new AbortController().signal).catch(String);
   expect(isCreated ? 'created' : refusal).toContain(expected);
 });

@@ -1,4 +1,6 @@
 import {
+  andList,
+  EVENTUAL,
   FaultlineError,
   labelOf,
   messageOf,
@@ -8,8 +10,7 @@ import {
   type KnownDatabase,
   type Node,
   type Run,
-} from '../../src/index.js';
-import { andList, EVENTUAL } from '../../src/internal.js';
+} from '../../src/internal.js';
 import { CHOOSE_NODES, isContainer, refusal, withClients } from '../deployed.js';
 import type { Advice } from '../shared/advice.js';
 import {
@@ -40,9 +41,9 @@ export interface Settings extends Omit<Topology, 'summary' | 'clusterRisk'> {
   readonly durable: boolean;
   /** Whether anything seems able to promote a replica. A client file can overrule this guess. */
   readonly failover: boolean;
-  /** How transactions run without options. The plans of older versions lack it. */
+  /** How transactions run without options, if the inspection recorded that. */
   readonly transactions?: Setup;
-  /** Absent in the plans of older versions, and if a node would not come back. */
+  /** Absent if the inspection has no answer, as when a node would not come back. */
   readonly survivesPower?: true | string;
   /** If even a kill loses commits, the setting that prevents it, as a sentence. */
   readonly crashCure?: string;

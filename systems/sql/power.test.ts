@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { KnownDatabase, Node } from '../../src/index.js';
+import type { KnownDatabase, Node } from '../../src/internal.js';
 import { mariadbSystem } from '../mariadb/index.js';
 import { MYSQL } from '../mariadb/known.js';
 import { postgresSystem } from '../postgres/index.js';

@@ -1,5 +1,4 @@
-import { isRecord } from '../../src/index.js';
-import { andList } from '../../src/internal.js';
+import { andList, isRecord } from '../../src/internal.js';
 
 /** A setting with which a power failure can do harm. */
 export interface Risk {

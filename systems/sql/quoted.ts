@@ -1,4 +1,4 @@
-import { failed } from '../../src/index.js';
+import { failed } from '../../src/internal.js';
 
 /** Values are part of the statement, which the drivers send faster. The workloads' names need no escaping. */
 export function quoted(value: string | number): string {

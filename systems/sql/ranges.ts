@@ -1,7 +1,16 @@
 /** The statements of the workload `predicates`. */
-import { failed, type Call } from '../../src/index.js';
-import { isQueryStep, rangeCondition, rangeStepsOf } from '../../src/internal.js';
-import type { BucketRange, QueryStep, RangeStep, RowStep, TableRow } from '../../src/internal.js';
+import {
+  failed,
+  isQueryStep,
+  rangeCondition,
+  rangeStepsOf,
+  type BucketRange,
+  type Call,
+  type QueryStep,
+  type RangeStep,
+  type RowStep,
+  type TableRow,
+} from '../../src/internal.js';
 import { quoted } from './quoted.js';
 import type { Sql } from './session.js';
 

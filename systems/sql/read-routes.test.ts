@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { messageOf } from '../../src/index.js';
+import { messageOf } from '../../src/internal.js';
 import { refuseSplitReads } from './read-routes.js';
 import type { Sql, SqlSession } from './session.js';
 

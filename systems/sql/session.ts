@@ -1,5 +1,5 @@
 import { Socket } from 'node:net';
-import { failed, heeding, isRecord, messageOf, type Endpoint } from '../../src/index.js';
+import { failed, heeding, isRecord, messageOf, type Endpoint } from '../../src/internal.js';
 
 export interface Account {
   readonly user: string;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Call } from '../../src/index.js';
+import type { Call } from '../../src/internal.js';
 import { mysqlTransactions } from '../mariadb/dialect.js';
 import { postgresTransactions } from '../postgres/dialect.js';
 import type { Sql } from './session.js';

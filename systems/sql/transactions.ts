@@ -1,5 +1,4 @@
-import { failed, type Call } from '../../src/index.js';
-import { BANK, RANGE_TXN } from '../../src/internal.js';
+import { BANK, failed, RANGE_TXN, type Call } from '../../src/internal.js';
 import type { Table } from './client.js';
 import { inSql, PREDICATES, type Isolation } from './isolation.js';
 import { quoted } from './quoted.js';

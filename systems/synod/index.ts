@@ -8,7 +8,7 @@ import {
   type Outcome,
   type Run,
   type System,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { addressText } from '../shared/flags.js';
 import { SERVICE_LOGS } from '../shared/log-patterns.js';
 import { initNode, serveCommand, serviceDefaults, STATUS_MS, statusReader } from '../shared/service.js';

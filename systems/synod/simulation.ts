@@ -1,4 +1,4 @@
-import type { MessageWords, Simulation } from '../../src/index.js';
+import type { MessageWords, Simulation } from '../../src/internal.js';
 import { ballotText } from '../paxos/core/index.js';
 import { runSimulated, sortOf, type Envelope } from '../shared/sim-machine.js';
 import type { SynodMessage, Vote } from './core/index.js';

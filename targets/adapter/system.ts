@@ -10,11 +10,10 @@ import { examineAdapter, tryAdapter } from './trial.js';
 
 /**
  * Makes the client of a user's adapter obey the rules of client files, and adds a trial to its `setup`. This is for
- * real nodes. Other clients decide their outcomes by themselves. A program only gets the check after the load.
+ * real nodes. Other clients decide their outcomes by themselves.
  */
 export function withUsersRules(system: System): System {
-  const { client } = system;
-  return takesRules(client) || client.command !== undefined ? { ...system, client: ruledClient(system) } : system;
+  return takesRules(system.client) ? { ...system, client: ruledClient(system) } : system;
 }
 
 function ruledClient({ name, client, trustClient }: System): ClientAdapter {
@@ -35,20 +34,16 @@ function ruledClient({ name, client, trustClient }: System): ClientAdapter {
     open: openerOf(ruled, run),
     succeedsAfresh: (calls, limitMs) => succeedsInThread(run, undefined, calls, limitMs),
   });
-  const examined: ClientAdapter = {
+  return {
+    stuckClient: (run, callMs) => stuckClient(suspectOf(run), callMs),
     ...client,
     open: (context, run, signal) => sessionOf(run).unserved.track(context.node, () => ruled.open(context, run, signal)),
     examine: (run, signal) =>
       examineAdapter(sessionOf(run), client, signal).catch((error: unknown) => {
         throw naming(name, error);
       }),
-    isOpaque: () => client.command !== undefined || clientCode.hasNativeModule,
+    isOpaque: () => clientCode.hasNativeModule,
     uncheckedOperations: (run) => (trustClient === true ? [] : sessionOf(run).loadTrial.unchecked),
-  };
-  if (!takesRules(client)) return examined;
-  return {
-    stuckClient: (run, callMs) => stuckClient(suspectOf(run), callMs),
-    ...examined,
     // The adapter's own hooks keep their limits, and the trial has one for every call.
     setupMs: Infinity,
     async setup(run, signal) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { defineAdmin, Random, type AdminCall, type Node } from '../../src/index.js';
+import { defineAdmin, Random, type AdminCall, type Node } from '../../src/internal.js';
 import { learnSecretsOfNodes } from '../../runner/shared/node-secrets.js';
 import { fileCalls } from './admin.js';
 import { readExports } from './exports.js';
@@ -17,14 +17,8 @@ describe('the export admin', () => {
     expect(readExports('client.mjs', { default: { ...operations, admin } }).admin).toBe(admin);
   });
 
-  it.each([['root'], [{ split: () => 'split' }], [() => 'a connection']])('is ignored if it is %s', (value) => {
-    expect(readExports('client.mjs', { ...operations, admin: value }).admin).toBeUndefined();
-  });
-
-  it('gets a warning if it has only functions', () => {
-    const warningsWith = (value: unknown) => readExports('client.mjs', { ...operations, admin: value }).warnings;
-    expect(warningsWith({ split: () => 'split' })).toEqual([expect.stringContaining('admin = defineAdmin(')]);
-    expect([admin, { user: 'root' }, 'root'].flatMap(warningsWith)).toEqual([]);
+  it.each([['root'], [{ split: () => 'split' }], [() => 'a connection']])('is refused if it is %s', (value) => {
+    expect(() => readExports('client.mjs', { ...operations, admin: value })).toThrow('not the result of defineAdmin');
   });
 
   it('is asked for if defineAdmin has another name', () => {

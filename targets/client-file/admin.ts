@@ -1,27 +1,22 @@
 /** The `admin` of a client file. */
-import { isRecord } from '../../src/history/is-record.js';
 import { isAdmin, type Admin, type AdminCall } from '../../src/plugin/admin.js';
 import { heeding } from '../../src/time/within.js';
 import { withPlainOutcomes } from '../admin.js';
 import type { Exports } from './members.js';
-import { mistake } from './mistake.js';
+import { mistake, show } from './mistake.js';
 import { fileNode, type FileNode } from './nodes.js';
 import { Watch } from './watch.js';
 
-/** Returns the file's `admin` if it comes from `defineAdmin`. Throws if such a value has another name. */
+const FORM = 'Write export const admin = defineAdmin({ ... }), with defineAdmin from faultline.';
+
+/** Throws a usage error unless `admin`, and only that export, comes from `defineAdmin`. */
 export function adminExport(exports: Exports): Admin<FileNode> | undefined {
   const { admin } = exports;
   if (isAdmin<FileNode>(admin)) return admin;
+  if (admin !== undefined) throw mistake(`admin is ${show(admin)}, not the result of defineAdmin`, FORM);
   const misnamed = Object.keys(exports).find((key) => isAdmin(exports[key]));
   if (misnamed === undefined) return undefined;
-  throw mistake(`the result of defineAdmin is exported as ${misnamed}`, 'Write export const admin = defineAdmin(...).');
-}
-
-/** Warns of an `admin` that has only functions, but lacks `defineAdmin`. It may also be a helper of the file's own. */
-export function adminWarning({ admin }: Exports): string | undefined {
-  const members = isRecord(admin) ? Object.values(admin) : [];
-  const looksLikeCalls = members.length > 0 && members.every((member) => typeof member === 'function');
-  return looksLikeCalls ? 'ignoring admin; to have its calls made, write admin = defineAdmin({ ... })' : undefined;
+  throw mistake(`the result of defineAdmin is exported as ${misnamed}`, FORM);
 }
 
 /** Adapts the calls of a file to a run. `port` names the port that its clients use. */

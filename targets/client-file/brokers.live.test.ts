@@ -1,11 +1,25 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { defineClient, failed, realClock, within, type FaultlineError, type Node, type Run } from '../../src/index.js';
+import { REMOTE_NODES } from '../../src/control/ownership.js';
+import {
+  defineClient,
+  failed,
+  realClock,
+  within,
+  type FaultlineError,
+  type Node,
+  type Run,
+} from '../../src/internal.js';
 import { logResult } from '../../src/plugin/log-results.js';
 import { workloads } from '../../runner/registry/built-ins.js';
+import { scratchFolder } from '../../tests/command.js';
+import { PYTHON_PREAMBLE } from '../../tests/programs/setting.js';
 import { readExports } from './exports.js';
 import type { FileNode } from './nodes.js';
+import { launchOf, type Launch } from './program/launch.js';
+import { Program } from './program/program.js';
+import { standInsFor } from './program/stand-ins.js';
 import { systemOf } from './system.js';
 import { logBroker, queueBroker, type Db } from './testing/brokers.js';
 import { transactionalLog, type Bug, type Slip } from './testing/transactional-log.js';
@@ -14,6 +28,7 @@ type Exports = Record<string, unknown>;
 type Log = ReturnType<typeof logBroker>['functions'];
 type Queue = ReturnType<typeof queueBroker>;
 
+const { file } = scratchFolder();
 const NODES = [1, 2].map(
   (port) => ({ name: `n${port}`, endpoint: () => ({ host: 'broker', port }) }) as unknown as Node,
 );
@@ -28,7 +43,7 @@ function runOf(exports: Exports, more: Partial<Run> = {}) {
   const system = { ports: ['client'], recoveryMs: 20, client };
   const parts = {
     id: 'run1',
-    cluster: { nodes: NODES, provider: 'at' },
+    cluster: { nodes: NODES, provider: 'at', ownership: REMOTE_NODES },
     system,
     workload: names[0],
     clock,
@@ -57,21 +72,19 @@ describe('the exports', () => {
   const f = (): null => null;
   it.each<[Exports, string[]]>([
     [{ read: f, write: f, send: f, poll: f, commit: f, create: 5, ack: f, nack: f, pack: f }, ['register']],
-    [{ enqueue: f, dequeue: f, drain: f, back: f, create: 'helper' }, ['queue']],
-    [{ enqueue: f, dequeue: f, drain: f, ack: 'all', nack: false }, ['queue']],
+    [{ enqueue: f, dequeue: f, drain: f, back: f, create: f }, ['queue']],
     [{ enqueue: f, dequeue: f, drain: f, send: f, commit: f, log: { send: f, poll: f } }, ['queue', 'log']],
-    [{ command: ['client'], operations: ['send', 'poll', 'assign'], create: 'a table' }, ['log']],
   ])('%o have the workloads %o', (exports, names) => {
     expect(systemOf(readExports('client.mjs', exports)).workloads).toEqual(names);
   });
 
   it.each<[Exports, string]>([
     [{ send: f, poll: f }, 'only a group chooses the workload log'],
+    [{ enqueue: f, dequeue: f, drain: f, ack: 'all' }, 'not a function'],
+    [{ enqueue: f, dequeue: f, drain: f, create: 'a table' }, 'not a function'],
     [{ log: { send: f } }, 'log also needs poll'],
     [{ log: { send: f, poll: f, txn: f } }, 'log also needs join'],
     [{ log: { send: f, poll: f, seek: f } }, 'Did you mean assign?'],
-    [{ command: ['client'], operations: ['send', 'pol'] }, 'Did you mean poll?'],
-    [{ command: ['client'], operations: ['ack'] }, 'too few names'],
   ])('%o are refused', (exports, text) => {
     expect(() => workloadsIn(exports)).toThrow(text);
   });
@@ -131,15 +144,18 @@ describe('the transactions of a log', () => {
     expect(await runOf({ log: { ...log, txn } }).trial()).toContain(text);
   });
 
-  it('keep their results in a program that serves one client', async () => {
-    const program = `require('node:readline').createInterface(process.stdin).on('line', (line) => {
-      const { id, f, value } = JSON.parse(line);
-      const results = f === 'txn' ? [4, { [value[0][1]]: [[3, 7]] }] : null;
-      const answer = value?.[0][2] === 6 ? { type: 'info', partial: results } : { type: 'ok', value: results };
-      console.log(JSON.stringify({ id, ...answer }));
-    });`;
-    const exports = { command: [process.execPath, '-e', program], operations: ['send', 'poll', 'join', 'txn'] };
-    const call = await runOf(exports, { workload: 'log', forms: workloads['log']?.forms ?? {} }).open();
+  it('keep their results in a program', async () => {
+    const source = `${PYTHON_PREAMBLE}
+def txn(db, steps):
+    _, partition, value = steps[0]
+    results = [4, {partition: [[3, 7]]}]
+    if value == 6: raise faultline.Partial(OSError("lost"), results)
+    return results
+nothing = lambda *args: None
+faultline.serve(connect=nothing, log={"send": nothing, "poll": nothing, "join": nothing, "txn": txn})`;
+    const program = new Program(launchOf(file('log.py', source)) as Launch);
+    await using _held = program.hold({ isOnTrial: false, log: () => undefined });
+    const call = await runOf(standInsFor(program, await program.describe())).open();
     const done = (value: number) => [
       ['send', 'p1', [4, value]],
       ['poll', { p1: [[3, 7]] }],

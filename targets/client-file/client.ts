@@ -8,7 +8,6 @@ import { isLogTransaction, partialIn, withPartialResults } from '../../src/plugi
 import type { FollowedCall } from '../../src/plugin/routing.js';
 import { EVENTUAL, isDelivery, isLevel, letsReadsLag } from '../../runner/registry/promises.js';
 import { started } from '../../runner/run/record/deadlines.js';
-import { defined } from '../../runner/shared/defined.js';
 import { withoutPrefix } from './log-transactions.js';
 import { mistake, orTrustClient } from './mistake.js';
 import { resultOf } from './rules.js';
@@ -93,7 +92,7 @@ export class FileClient implements Client {
     const outcome = hasPrefixes ? withoutPrefix(attempt.outcome, this.session.storedKey('')) : attempt.outcome;
     if (outcome.type === 'ok') this.#nodeOf.set(f, attempt.node ?? this.home);
     const redacted = outcome.type === 'ok' ? outcome : { ...outcome, error: this.session.redact(outcome.error) };
-    const answerer = outcome.node ?? this.#answererOf(attempt);
+    const answerer = this.#answererOf(attempt);
     return answerer === undefined ? redacted : { ...redacted, node: answerer };
   }
 
@@ -153,13 +152,6 @@ export class FileClient implements Client {
 }
 
 async function connectTo(session: ClientFileSession, node: Node, signal: AbortSignal): Promise<Client> {
-  if (session.programs !== undefined) {
-    const program = await session.programs.open(node, signal);
-    return {
-      [Symbol.asyncDispose]: () => program[Symbol.asyncDispose](),
-      invoke: (call, deadline) => callProgram(session, program, call, deadline),
-    };
-  }
   const connection = await session.connect(node, signal);
   return {
     [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose](),
@@ -170,19 +162,6 @@ async function connectTo(session: ClientFileSession, node: Node, signal: AbortSi
       return answering.then((answer) => interpret(session, call, resultOf(form, call, session.isWrite(call), answer)));
     },
   };
-}
-
-async function callProgram(
-  session: ClientFileSession,
-  program: Client,
-  call: Call,
-  signal: AbortSignal,
-): Promise<Outcome> {
-  const outcome = await program.invoke(session.asStored(call), signal);
-  const form = session.formOf(call.f);
-  if (outcome.type !== 'ok' || isLogTransaction(form, call)) return outcome;
-  const result = form.refusal === undefined ? outcome.value : outcome.value !== false;
-  return { ...interpret(session, call, result), ...defined({ node: outcome.node }) };
 }
 
 /** After the trial, a result of the wrong form is either the server's fault, or an error that the file let pass. */

@@ -1,13 +1,13 @@
-/** Finds the exports `members`, `compact` and `transfer`. A file may also use these names for things of its own. */
-import { distance } from 'fastest-levenshtein';
+/** Checks the exports that work on nodes: `status`, `members`, `compact` and `transfer`. */
 import { isRecord } from '../../src/history/is-record.js';
 import { defined } from '../../runner/shared/defined.js';
 import { guess } from '../../runner/shared/suggest.js';
-import { membersOf, type Exports, type Functions, type UserFunction } from './members.js';
+import { membersOf, originalOf, type Exports, type Functions, type UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
-import { takesNode } from './status-export.js';
+import { resembles } from './workloads.js';
 
-const MEMBERS_FORM = 'members = { remove(node, via), add(node, via) }';
+const MEMBERS_HINT = 'Write it as members = { remove(node, via), add(node, via) }. See docs/guide/leaders.md.';
+const REQUIRED_CALLS = ['remove', 'add'];
 const MEMBER_TYPES = {
   remove: 'function',
   add: 'function',
@@ -15,11 +15,12 @@ const MEMBER_TYPES = {
   addsBeforeStart: 'boolean',
   shrinksToOne: 'boolean',
 };
-const SIGNATURES = { compact: 'compact(node)', transfer: 'transfer(leader, to)' };
-const SYNONYMS: Readonly<Record<string, RegExp>> = {
-  members: /^(membership|(add|remove)_?(member|node))$/i,
-  compact: /^(compaction|compact_?log|(take_?)?snapshot)$/i,
-  transfer: /^(hand_?over|step_?down|(transfer|move)_?leader(ship)?)$/i,
+const SIGNATURES = { status: 'status(node)', compact: 'compact(node)', transfer: 'transfer(leader, to)' };
+const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
+  status: ['getStatus', 'nodeStatus', 'raftStatus'],
+  members: ['membership', 'addMember', 'removeMember', 'addNode', 'removeNode'],
+  compact: ['compaction', 'compactLog', 'snapshot', 'takeSnapshot'],
+  transfer: ['handOver', 'stepDown', 'transferLeader', 'transferLeadership', 'moveLeader', 'moveLeadership'],
 };
 
 export interface FileMembers {
@@ -53,47 +54,65 @@ export interface FileControls {
 /** Drops the functions that are operations of the file's workloads, such as the `transfer` of a bank. */
 export function withoutOperations(exports: Exports, workloads: Readonly<Record<string, Functions>>): Exports {
   const isOperation = (key: string): boolean =>
-    Object.values(workloads).some((functions) => key in functions && String(functions[key]) === String(exports[key]));
+    Object.values(workloads).some(
+      (functions) => key in functions && originalOf(functions[key]) === originalOf(exports[key]),
+    );
   return Object.fromEntries(Object.entries(exports).filter(([key]) => !(key in workloads) && !isOperation(key)));
 }
 
-/** Throws a usage error if `members` has both calls, and a setting of the wrong type. */
-export function controlsExport({ members, compact, transfer }: Exports): FileControls {
-  const ifTakesNode = (value: unknown) => (takesNode(value) ? (value as UserFunction) : undefined);
-  return defined({ members: membersExport(members), compact: ifTakesNode(compact), transfer: ifTakesNode(transfer) });
+/** Throws a usage error for an export of the wrong shape. */
+export function controlsExport(exports: Exports): FileControls {
+  return defined({
+    members: membersExport(exports['members']),
+    compact: functionExport(exports, 'compact'),
+    transfer: functionExport(exports, 'transfer'),
+  });
+}
+
+/** Throws a usage error if `status` is no function, or if it is missing although `oneLeaderPerTerm` needs it. */
+export function statusExport(exports: Exports): UserFunction | undefined {
+  const status = functionExport(exports, 'status');
+  if (status !== undefined || exports['oneLeaderPerTerm'] !== true) return status;
+  throw mistake(
+    misspellingOf('status', exports) ?? 'oneLeaderPerTerm needs status',
+    `Export ${SIGNATURES.status}, which returns the node's role and term.`,
+  );
+}
+
+function functionExport(exports: Exports, name: keyof typeof SIGNATURES): UserFunction | undefined {
+  const value = exports[name];
+  if (value === undefined || typeof value === 'function') return value as UserFunction | undefined;
+  throw mistake(`${name} is ${show(value)}, not a function`, `Write it as ${SIGNATURES[name]}.`);
 }
 
 function membersExport(value: unknown): FileMembers | undefined {
-  const parts = isRecord(value) ? membersOf(value) : {};
-  if (!takesNode(parts['remove']) || !takesNode(parts['add'])) return undefined;
+  if (value === undefined) return undefined;
+  if (!isRecord(value)) throw mistake(`members is ${show(value)}, not an object`, MEMBERS_HINT);
+  const parts = membersOf(value);
+  const missing = REQUIRED_CALLS.filter((key) => parts[key] === undefined);
+  if (missing.length > 0) throw mistake(`members needs ${missing.join(' and ')}`, MEMBERS_HINT);
   for (const [key, type] of Object.entries(MEMBER_TYPES)) {
     if (parts[key] !== undefined && typeof parts[key] !== type)
-      throw mistake(`members.${key} is ${show(parts[key])}, not a ${type}`, 'See docs/guide/leaders.md.');
+      throw mistake(`members.${key} is ${show(parts[key])}, not a ${type}`, MEMBERS_HINT);
   }
   return parts as unknown as FileMembers;
 }
 
-/** Says which exports look like controls, but will not be used. */
-export function controlWarnings(exports: Exports, controls: FileControls): readonly string[] {
-  const warnings: string[] = [];
-  if (exports['members'] !== undefined && controls.members === undefined)
-    warnings.push(`ignoring members; for membership changes, write ${MEMBERS_FORM}`);
-  for (const key of Object.keys(controls.members ?? {})) {
-    if (!(key in MEMBER_TYPES)) warnings.push(`ignoring members.${key}.${guess(key, Object.keys(MEMBER_TYPES))}`);
-  }
-  for (const [name, signature] of Object.entries(SIGNATURES)) {
-    if (typeof exports[name] === 'function' && !(name in controls))
-      warnings.push(`ignoring ${name}, because it does not take a node; to have it called, write ${signature}`);
-  }
-  for (const [name, synonyms] of Object.entries(SYNONYMS)) {
-    const resembles = (key: string): boolean => synonyms.test(key) || distance(key.toLowerCase(), name) <= 2;
-    const similar = Object.keys(exports).find((key) => resembles(key) && hasCallForNode(exports[key]));
-    if (similar !== undefined && !(name in exports))
-      warnings.push(`unknown export "${similar}". Did you mean ${name}?`);
-  }
-  return warnings;
+/** Says which names look like misspellings of these exports. */
+export function controlWarnings(exports: Exports, { members }: FileControls): readonly string[] {
+  const unknown = Object.keys(members ?? {}).filter((key) => !(key in MEMBER_TYPES));
+  return [
+    ...unknown.map((key) => `ignoring members.${key}.${guess(key, Object.keys(MEMBER_TYPES))}`),
+    ...Object.keys(SYNONYMS).flatMap((name) => misspellingOf(name, exports) ?? []),
+  ];
 }
 
-function hasCallForNode(value: unknown): boolean {
-  return isRecord(value) ? Object.values(value).some(takesNode) : takesNode(value);
+function misspellingOf(name: string, exports: Exports): string | undefined {
+  if (name in exports) return undefined;
+  const similar = Object.keys(exports).find((key) => resembles(key, name, SYNONYMS[name]) && hasFunction(exports[key]));
+  return similar && `unknown export "${similar}". Did you mean ${name}?`;
+}
+
+function hasFunction(value: unknown): boolean {
+  return (isRecord(value) ? Object.values(value) : [value]).some((each) => typeof each === 'function');
 }

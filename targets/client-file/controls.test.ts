@@ -24,9 +24,7 @@ describe('the exports', () => {
     [{ member: members }, 'Did you mean members?'],
     [{ snapshot: ofNode }, 'Did you mean compact?'],
     [{ transferLeadership: ofNode }, 'Did you mean transfer?'],
-    [{ members: { add: ofNode } }, 'ignoring members;'],
     [{ members: { ...members, addBeforeStart: true } }, 'addsBeforeStart'],
-    [{ compact: ofDb }, 'write compact(node)'],
   ])('%o get the warning "%s"', (more, warning) => {
     expect(fileWith(more).warnings).toEqual([expect.stringContaining(warning)]);
   });
@@ -37,6 +35,7 @@ describe('the exports', () => {
     [{ level: 'read-your-writes' }, 'Did you mean promise?'],
     [{ survivesPowerLoss: true }, 'Did you mean survivesPower?'],
     [{ survives_power_failure: true }, 'Did you mean survivesPower?'],
+    [{ members: { add: ofNode } }, 'members needs remove'],
     [{ members: { ...members, list: [] } }, 'not a function'],
   ])('%o are refused', (more, message) => {
     expect(() => fileWith(more)).toThrow(message);
@@ -46,6 +45,12 @@ describe('the exports', () => {
     const transfer = ({ host }: FileNode, amounts: unknown) => [host, amounts];
     const { controls, warnings } = fileWith({ transfer, bank: { setup: ofNode, transfer, balances: ofNode } });
     expect([controls, warnings]).toEqual([{}, []]);
+  });
+
+  it('include a transfer beside that of a bank, even if both have the same source', () => {
+    const [transfer, other] = [1, 2].map((n) => () => n);
+    const { controls } = fileWith({ transfer, bank: { setup: ofNode, transfer: other, balances: ofNode } });
+    expect(controls.transfer?.()).toBe(1);
   });
 });
 

@@ -14,22 +14,17 @@ const SMALL_VALUES = 'All values were small numbers; to test large ones, export 
 export function preferredWorkloadOf(file: ClientFile): string | undefined {
   const level = file.promise(TRANSACTIONS);
   const namesLevel = level !== undefined && isLevel(level);
-  return namesLevel && exportedBy(file).includes(TRANSACTIONS) ? TRANSACTIONS : undefined;
+  return namesLevel && TRANSACTIONS in file.workloads ? TRANSACTIONS : undefined;
 }
 
 /** Sentences for a valid run of this workload. */
 export function untestedIn(file: ClientFile, workload: string): readonly string[] {
-  const others = exportedBy(file).filter((name) => name !== workload);
+  const others = Object.keys(file.workloads).filter((name) => name !== workload);
   const hasOnlySmallValues = file.valueBytes === undefined && SIZED_WORKLOADS.includes(workload);
   return [
     ...(others.length > 0 ? [otherWorkloadsSentence(others)] : []),
     ...(hasOnlySmallValues ? [SMALL_VALUES] : []),
   ];
-}
-
-/** The operations of a `command` do not show which workloads it means. */
-function exportedBy({ command, workloads }: ClientFile): readonly string[] {
-  return command === undefined ? Object.keys(workloads) : [];
 }
 
 function otherWorkloadsSentence(names: readonly string[]): string {

@@ -1,7 +1,6 @@
 /** Checks the names in the exports `unbearable` and `onlyIfNamed`. A wrong one would let its fault into the run. */
 import type { System } from '../../src/plugin/system.js';
 import { nemeses } from '../../runner/registry/built-ins.js';
-import { withSpace } from '../../runner/run/plan/names.js';
 import { defined } from '../../runner/shared/defined.js';
 import { unknownName } from '../../runner/shared/suggest.js';
 import { mistake } from './mistake.js';
@@ -9,22 +8,20 @@ import type { Settings } from './settings.js';
 
 export type ExcludedFaults = Pick<System, 'unbearable' | 'onlyIfNamed'>;
 
-/** Returns both exports as a system spells them. Throws a usage error for a name that is no fault. */
+/** Returns both exports. Throws a usage error for a name that is no fault. */
 export function excludedFaultsOf({ unbearable, onlyIfNamed }: Settings): ExcludedFaults {
   for (const fault of Object.keys(unbearable ?? {})) requireFault('unbearable', fault);
   for (const fault of Object.keys(onlyIfNamed ?? {})) requireNemesis(fault);
-  const entries = unbearable && Object.entries(unbearable).map(([fault, why]) => [withSpace(fault), why] as const);
-  return defined({ unbearable: entries && Object.fromEntries(entries), onlyIfNamed });
+  return defined({ unbearable, onlyIfNamed });
 }
 
-function requireFault(setting: string, word: string): void {
-  const fault = word.replace(' ', '/');
+function requireFault(setting: string, fault: string): void {
   const all = Object.values(nemeses).flatMap(({ name, kinds }) => [name, ...kindsOf(name, kinds)]);
   if (all.includes(fault)) return;
   // A kind is easily written without its nemesis.
   const whole = all.find((each) => each.endsWith(`/${fault}`));
   const hint = 'Name a nemesis, such as partition, or a kind, such as disk/truncate. faultline reference lists them.';
-  if (whole !== undefined) throw mistake(`unknown fault in ${setting} "${word}". Did you mean ${whole}?`, hint);
+  if (whole !== undefined) throw mistake(`unknown fault in ${setting} "${fault}". Did you mean ${whole}?`, hint);
   const { message } = unknownName(`fault in ${setting}`, fault, all);
   throw mistake(message, hint);
 }

@@ -1,8 +1,5 @@
-import { existsSync } from 'node:fs';
-import { dirname, extname, resolve } from 'node:path';
 import type { ServiceChoice } from '../../src/control/deployment.js';
 import type { Admin } from '../../src/plugin/admin.js';
-import type { CommandLine } from '../../src/plugin/define-system.js';
 import { kindOf } from '../../src/plugin/kinds.js';
 import type { LogPatterns } from '../../src/plugin/log-patterns.js';
 import type { System } from '../../src/plugin/system.js';
@@ -10,20 +7,25 @@ import { canPromise, workloads } from '../../runner/registry/built-ins.js';
 import { isDelivery, isLevel, LINEARIZABLE, promiseName, STRICT } from '../../runner/registry/promises.js';
 import { defined } from '../../runner/shared/defined.js';
 import { lookUp } from '../../runner/shared/suggest.js';
-import { adminExport, adminWarning } from './admin.js';
-import { controlsExport, controlWarnings, withoutOperations, type FileControls } from './controls-export.js';
+import { adminExport } from './admin.js';
+import {
+  controlsExport,
+  controlWarnings,
+  statusExport,
+  withoutOperations,
+  type FileControls,
+} from './controls-export.js';
 import { excludedFaultsOf, type ExcludedFaults } from './excluded-faults.js';
 import { ignoredWarnings, refuseUnusable } from './ignored.js';
 import { hasAny, membersOf, withGroupNames, type Exports, type Functions, type UserFunction } from './members.js';
 import { mistake } from './mistake.js';
 import type { FileNode } from './nodes.js';
-import { knowsPauseStep } from './pause-step.js';
+import { PAUSE_STEP } from './pause-step.js';
 import type { Program } from './program/program.js';
 import { readSettings, type Settings } from './settings.js';
 import { splitOwnNodes, type OwnNodes } from './start.js';
-import { statusExport, type StatusExport } from './status-export.js';
-import { tiersExport } from './tiers-export.js';
-import { listedOperations, refuseMisspelled, workloadsOf } from './workloads.js';
+import type { StatusSource } from './status.js';
+import { refuseMisspelled, workloadsOf } from './workloads.js';
 
 /** The validated exports of a client file. */
 export interface ClientFile {
@@ -33,11 +35,7 @@ export interface ClientFile {
   readonly workloads: Readonly<Record<string, Functions>>;
   /** Set if the file is a program in another language, for whose exports these stand in. */
   readonly program?: Program;
-  /** The program that a JavaScript file names, of which each client gets a process. */
-  readonly command: CommandLine | undefined;
   readonly ownNodes: OwnNodes | undefined;
-  /** The operations that the program of `command` knows, if the file lists them. */
-  readonly operations: readonly string[] | undefined;
   readonly primary: string | UserFunction | undefined;
   readonly ready: UserFunction | undefined;
   /** The HTTP statuses that are no errors, because the function of that name deals with them. */
@@ -46,7 +44,7 @@ export interface ClientFile {
   readonly isTrusted: boolean;
   /** The largest value that the system accepts, if the file takes text instead of numbers. */
   readonly valueBytes: number | undefined;
-  readonly status: StatusExport;
+  readonly status: StatusSource | undefined;
   readonly admin: Admin<FileNode> | undefined;
   readonly controls: FileControls;
   /** What the file says about the system. It overrules a known database, but adds to its lists. */
@@ -76,47 +74,53 @@ export interface ClientFile {
   promise(workload: string): string | undefined;
 }
 
-const SERVICE_SETTINGS = ['nodes', 'withoutClients', 'leaveOut', 'alsoStart', 'internet', 'mayReach'];
+/** Besides the traits, these exports need no operations, because they also apply to the client of a known database. */
+const CLIENTLESS = [
+  ...['nodes', 'withoutClients', 'tiers', 'port', 'leaveOut', 'alsoStart', 'internet', 'mayReach'],
+  ...['status', 'admin', 'members', 'compact', 'transfer'],
+];
+const NAME_THE_PROGRAM =
+  'Let the program serve its functions with a helper from examples/programs, move the settings there, and name it ' +
+  'with --client. docs/guide/other-languages.md shows how.';
 
 /** Validates a module's exports. Throws a usage error that says what to change. */
 export function readExports(path: string, module: Exports): ClientFile {
   if (Object.values(module).some((value) => kindOf(value) === 'system'))
     throw mistake('it defines a whole system', `Use --plugin ${path} with --system instead of --client.`);
   const members = withGroupNames(membersOf(module), (value, { operations }) => hasAny(value, operations));
+  if (members['command'] !== undefined) throw mistake('a client file cannot export command', NAME_THE_PROGRAM);
   const { own: ownNodes, others: exports } = splitOwnNodes(path, members);
   refuseMisspelled(exports);
   const settings = readSettings(exports);
-  const clientless = clientlessExports(exports, settings);
-  const isOnlySettings = Object.keys(exports).every((key) => key in clientless || key === 'default');
-  const keepsKnownClient = isOnlySettings && Object.keys(clientless).length > 0;
-  const available = keepsKnownClient ? {} : workloadsOf(exports, settings.command !== undefined);
+  const traits = traitsOf(settings);
+  const admin = adminExport(exports);
+  const available = keepsKnownClient(exports, traits) ? {} : workloadsOf(exports);
   const promises = promisesOf(settings, available);
-  const command = settings.command && commandNextTo(path, settings.command);
-  const status = statusExport(exports, command, isOnlySettings);
   const ownExports = withoutOperations(exports, available);
+  const status = statusExport(ownExports);
   const controls = controlsExport(ownExports);
   refuseUnusable(ownExports);
-  const ignored = ignoredWarnings(ownExports, ownNodes !== undefined);
-  const warnings = [status.warning, adminWarning(exports)].filter((text) => text !== undefined);
   return {
     path,
-    choice: { ...choiceOf(settings), ...defined({ tiers: tiersExport(exports) }) },
+    choice: choiceOf(settings),
     workloads: available,
-    command,
     ownNodes,
-    operations: command && listedOperations(exports),
     primary: settings.primary,
     ready: settings.ready,
     handledStatuses: handledStatusesOf(settings, available),
     isTrusted: settings.trustClient === true,
     valueBytes: settings.valueBytes,
-    status,
-    admin: adminExport(exports),
+    status: status && {
+      ask: status,
+      oneLeaderPerTerm: settings.oneLeaderPerTerm === true,
+      tiered: Object.values(settings.tiers ?? {}).flat(),
+    },
+    admin,
     controls,
-    traits: traitsOf(settings),
+    traits,
     durable: settings.durable,
-    pauses: knowsPauseStep(exports),
-    warnings: [...warnings, ...ignored, ...controlWarnings(ownExports, controls)],
+    pauses: settings.extraSteps?.includes(PAUSE_STEP) === true,
+    warnings: [...ignoredWarnings(ownExports, ownNodes !== undefined), ...controlWarnings(ownExports, controls)],
     promise: (workload) => promises[workload],
   };
 }
@@ -152,18 +156,14 @@ function oneLossOf({ survivesOneLoss, ready }: Settings): Pick<System, 'survives
   );
 }
 
-/** The file's exports that need no operations, because they also apply to the client of a known database. */
-function clientlessExports(exports: Exports, settings: Settings): Exports {
-  const services = Object.entries(settings).filter(([name]) => SERVICE_SETTINGS.includes(name));
-  const status = typeof exports['status'] === 'function' ? exports['status'] : undefined;
-  const admin = adminExport(exports);
-  const others = defined({ port: settings.port, status, admin, tiers: tiersExport(exports) });
-  return { ...Object.fromEntries(services), ...others, ...controlsExport(exports), ...traitsOf(settings) };
+function keepsKnownClient(exports: Exports, traits: ClientFile['traits']): boolean {
+  const names = Object.keys(exports).filter((name) => name !== 'default');
+  return names.length > 0 && names.every((name) => CLIENTLESS.includes(name) || name in traits);
 }
 
-function choiceOf({ nodes, withoutClients, leaveOut, alsoStart, internet, port }: Settings): ServiceChoice {
+function choiceOf({ nodes, withoutClients, tiers, leaveOut, alsoStart, internet, port }: Settings): ServiceChoice {
   const ports = typeof port === 'object' ? { ports: port } : { port };
-  return defined({ nodes, withoutClients, leaveOut, alsoStart, internet, ...ports });
+  return defined({ nodes, withoutClients, tiers, leaveOut, alsoStart, internet, ...ports });
 }
 
 /** Throws if the file names a function that it lacks. */
@@ -204,14 +204,4 @@ function isAbout(promise: string, workload: string, hasPrimary: boolean): boolea
   // A workload to which the promise does not apply can still test the primary.
   if (hasPrimary || isDelivery(promise)) return canPromise(workload, promise);
   return true;
-}
-
-/** Resolves the words of a command that name files next to the client file. */
-function commandNextTo(path: string, [program, ...words]: CommandLine): CommandLine {
-  const resolved = (word: string): string => {
-    const file = resolve(dirname(path), word);
-    const looksLikeFile = extname(word) !== '' || word.includes('/');
-    return looksLikeFile && existsSync(file) ? file : word;
-  };
-  return [resolved(program), ...words.map(resolved)];
 }

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { dirname, extname, resolve } from 'node:path';
 import { messageOf } from '../../src/errors.js';
-import { expectApplication, importFenced } from '../../src/fence/client-code.js';
+import { expectApplication, importFenced } from '../../runner/shared/fence/client-code.js';
 import { isBreach } from '../../src/fence/client-fence.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
 import { stretched } from '../../src/time/timeout-factor.js';

@@ -33,26 +33,30 @@ export interface LoadedFile extends Pick<ClientFile, 'choice' | 'traits' | 'warn
  */
 export async function loadClientFile(path: string): Promise<LoadedFile> {
   try {
-    const file = await readFile(path);
-    const { choice, traits, warnings, primary, admin } = file;
-    const { source } = file.status;
-    const system = Object.keys(file.workloads).length === 0 ? undefined : systemOf(file);
-    const own = file.ownNodes;
-    const ownNodes = own && system && { name: own.name, system: (name: string) => ownSystem(name, own, system) };
-    const status = source && new FileStatus(path, source, primary !== undefined);
-    const adminCalls = admin && ((port: string) => fileCalls(admin, port));
-    return {
-      choice,
-      traits,
-      warnings,
-      controls: controlsOf(file.controls),
-      tryOut: (run, copyId, signal) => tryFile(file, run, copyId, signal),
-      ...defined({ system, ownNodes, status, adminCalls }),
-    };
+    return partsOf(await readFile(path));
   } catch (error) {
     if (!isUsageError(error)) throw error;
     throw mistake(`${path}: ${error.message}`, error.hint ?? 'Correct the name.');
   }
+}
+
+/** Throws a usage error if an export about the file's own nodes is invalid. */
+export function partsOf(file: ClientFile): LoadedFile {
+  const { path, choice, traits, warnings, primary, admin, ownNodes: own } = file;
+  const system = Object.keys(file.workloads).length === 0 ? undefined : systemOf(file);
+  const ownNodes = own && system && { name: own.name, system: (name: string) => ownSystem(name, own, system) };
+  // Those exports are checked even if an option names other nodes.
+  ownNodes?.system(ownNodes.name);
+  const status = file.status && new FileStatus(path, file.status, primary !== undefined);
+  const adminCalls = admin && ((port: string) => fileCalls(admin, port));
+  return {
+    choice,
+    traits,
+    warnings,
+    controls: controlsOf(file.controls),
+    tryOut: (run, copyId, signal) => tryFile(file, run, copyId, signal),
+    ...defined({ system, ownNodes, status, adminCalls }),
+  };
 }
 
 async function readFile(path: string): Promise<ClientFile> {

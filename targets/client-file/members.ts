@@ -7,6 +7,8 @@ export type UserFunction = (...args: unknown[]) => unknown;
 export type Functions = Readonly<Record<string, UserFunction>>;
 export type Exports = Readonly<Record<string, unknown>>;
 
+const originals = new WeakMap<object, unknown>();
+
 /** Flattens default exports and class instances. Methods keep their `this`. */
 export function membersOf(object: Exports): Exports {
   const inherited = Object.getPrototypeOf(object) as object | null;
@@ -14,11 +16,17 @@ export function membersOf(object: Exports): Exports {
   const members = [...methods, ...Object.keys(object)].map((key): [string, unknown] => {
     const value = object[key];
     if (typeof value !== 'function') return [key, value];
-    // A bound function hides its source, which `checkFunction` checks.
-    return [key, Object.assign(value.bind(object), { toString: () => String(value) })];
+    const bound = (value as UserFunction).bind(object);
+    originals.set(bound, originalOf(value));
+    return [key, bound];
   });
   const inner = object['default'];
   return { ...Object.fromEntries(members), ...(isRecord(inner) && inner !== object ? membersOf(inner) : {}) };
+}
+
+/** A member as the file has written it, before `membersOf` has bound it. */
+export function originalOf(member: unknown): unknown {
+  return (typeof member === 'function' ? originals.get(member) : undefined) ?? member;
 }
 
 /** Renames members such as `multiRegister` to the workload that they stand for. */

@@ -11,13 +11,13 @@ import { ClientFileSession } from './session.js';
 
 /** The outages for clients at a node, best first. `relayed` is one that the caller has already opened. */
 export async function* outagesOf(real: ClientFileSession, node: Node, signal: AbortSignal, relayed?: RelayedOutage) {
-  const { file, functions, programs } = real;
+  const { file, functions } = real;
   if (relayed !== undefined) yield relayed;
   else yield* relaysFor(real, node, signal);
   if (file.program?.launch.isInside === true) {
     await using outage = await behindFirewall(real, node, signal);
     yield outage;
-  } else if (functions['connect'] !== undefined && programs === undefined) {
+  } else if (functions['connect'] !== undefined) {
     yield closedConnections((limit) => FileClient.opened(real, node, limit));
   }
 }

@@ -1,6 +1,13 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { realClock, within, type FaultlineError, type Node, type Run } from '../../src/index.js';
-import { isQueryStep, type RangeStep } from '../../src/internal.js';
+import {
+  isQueryStep,
+  realClock,
+  within,
+  type FaultlineError,
+  type Node,
+  type RangeStep,
+  type Run,
+} from '../../src/internal.js';
 import { answers, applied, type Table } from '../../workloads/predicates/testing/store.js';
 import { readExports } from './exports.js';
 import { completedRanges } from './range-results.js';

@@ -6,7 +6,6 @@ import { changesData } from '../../src/history/changes.js';
 import type { OpError } from '../../src/history/op.js';
 import { Failed, looksLikeTypo, messageWithPlace, opErrorOf } from '../../src/plugin/client-errors.js';
 import type { Call } from '../../src/plugin/client.js';
-import { ClientPrograms } from '../../src/plugin/command-client.js';
 import { whyUnreachable } from '../../src/plugin/reach.js';
 import { Routing } from '../../src/plugin/routing.js';
 import type { Run } from '../../src/plugin/system.js';
@@ -65,7 +64,6 @@ export class ClientFileSession {
   readonly functions: Functions;
   /** The nodes that have clients. */
   readonly nodes: readonly Node[];
-  readonly programs: ClientPrograms | undefined;
   readonly clientPlace: Cluster['clientPlace'];
   /** Undefined if the driver cannot be watched, or has no choice because there is only one node. */
   readonly routing: Routing | undefined;
@@ -112,13 +110,11 @@ export class ClientFileSession {
     this.routing = cluster.nodes.length > 1 && file.program === undefined ? new Routing(run) : undefined;
     this.clientPlace = cluster.clientPlace;
     this.#heldProgram = file.program?.hold(this);
-    this.programs =
-      file.command && new ClientPrograms(file.command, { ...run, cluster: { nodes: this.nodes } as Cluster });
   }
 
   /** Whether the clients may pick their nodes. A program cannot be watched, but one that needs `primary` does not. */
   get routes(): boolean {
-    if (this.programs === undefined && this.file.program === undefined) return this.routing?.isPossible === true;
+    if (this.file.program === undefined) return this.routing?.isPossible === true;
     return this.nodes.length > 1 && this.file.primary === undefined;
   }
 
@@ -134,13 +130,12 @@ export class ClientFileSession {
   async end(): Promise<void> {
     this.routing?.[Symbol.dispose]();
     this.#hosts[Symbol.dispose]();
-    await this.programs?.end();
     await this.#heldProgram?.[Symbol.asyncDispose]();
   }
 
-  /** Whether the client says that it has this operation. A program that lists none does not. */
+  /** Whether the client says that it has this operation. */
   has(f: string): boolean {
-    return this.programs === undefined ? f in this.functions : this.file.operations?.includes(f) === true;
+    return f in this.functions;
   }
 
   formOf(f: string): OperationForm {

@@ -4,6 +4,7 @@ import { isPowerAnswer, POWER_HINT } from '../../src/plugin/define.js';
 import { LOG_PATTERN_FIELDS } from '../../src/plugin/log-patterns.js';
 import type { Exports, UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
+import { PAUSE_STEP } from './pause-step.js';
 import { mayBeHandled } from './watch.js';
 
 const name = z.string().min(1);
@@ -17,6 +18,7 @@ const SETTINGS = z
   .object({
     nodes: services.refine((list) => list.length > 0),
     withoutClients: services,
+    tiers: z.record(name, z.array(name).min(1)),
     leaveOut: services,
     alsoStart: services,
     port: z.union([portNumber, z.record(name, portNumber)]),
@@ -25,22 +27,21 @@ const SETTINGS = z
     primary: z.union([name, callable]),
     ready: callable,
     promise: z.union([name, z.record(name, name)]),
-    command: z.tuple([name], z.string()),
     handledStatuses: z.record(name, z.array(z.int().refine(mayBeHandled))),
     trustClient: z.boolean(),
     // The longest list of the smallest texts needs this much.
     valueBytes: z.int().min(2500),
+    extraSteps: z.array(z.literal(PAUSE_STEP)),
     detectionMs: milliseconds,
     recoveryMs: z.number().positive(),
     leaseMs: milliseconds,
     restartDelayMs: milliseconds,
     compactsAfter: z.int().positive(),
-    // A function of this name is a helper of the file's own.
-    failover: z.union([z.boolean(), callable.transform(() => undefined)]),
+    failover: z.boolean(),
     appointsLeaders: z.boolean(),
     oneLeaderPerTerm: z.boolean(),
     survivesPower: z.custom<true | string>(isPowerAnswer),
-    durable: z.union([z.boolean(), callable.transform(() => undefined)]),
+    durable: z.boolean(),
     survivesOneLoss: z.boolean(),
     unbearable: reasonsByFault,
     onlyIfNamed: reasonsByFault,
@@ -87,14 +88,16 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
       'The largest value that the system accepts, at least 2,500. `register` and `list-append` then write [text of ' +
       'many sizes](../guide/your-own-system.md#large-values) instead of numbers.',
   },
-  command: {
-    example: "['python3', 'client.py']",
-    meaning:
-      'A program that performs the operations, with [one process for each client](../guide/other-languages.md#one-' +
-      'process-for-each-client). Choose its workload with `--workload`.',
+  extraSteps: {
+    example: "['pause']",
+    meaning: "`txn` also gets the step `['pause', null, ms]`, and must then wait that long.",
   },
   nodes: { example: "['db1', 'db2']", meaning: 'The services that clients connect to, unless `--service` is given.' },
   withoutClients: { example: "['sentinel']", meaning: 'Services that get faults but no clients.' },
+  tiers: {
+    example: "{ gateway: ['s3a', 's3b'] }",
+    meaning: 'The tiers and their services, which all become nodes.',
+  },
   port: {
     example: '5432',
     meaning: 'The port for clients, inside the containers. An object gives one for each service.',

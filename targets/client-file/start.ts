@@ -7,7 +7,7 @@ import { workloads } from '../../runner/registry/built-ins.js';
 import type { Exports, UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
 
-/** A file's own nodes. They are validated only on use, because `start` may be a helper that means something else. */
+/** A file's own nodes. `ownSystem` validates the draft. */
 export interface OwnNodes {
   /** The export `name`, or else the name of the file. */
   readonly name: string;
@@ -30,10 +30,17 @@ export const NODE_FIELDS = [
 
 const MAX_NAME_LENGTH = 40;
 
-/** Separates the exports about the file's own nodes from the others. Without `start`, there are none. */
+/**
+ * Separates the exports about the file's own nodes from the others. Without `start`, there are none. Throws a usage
+ * error if `start` or `name` has the wrong shape.
+ */
 export function splitOwnNodes(path: string, exports: Exports): { own: OwnNodes | undefined; others: Exports } {
   const { start, name, nodes } = exports;
-  if (typeof start !== 'function' || isOperation('start')) return { own: undefined, others: exports };
+  if (start === undefined || isOperation('start')) return { own: undefined, others: exports };
+  if (typeof start !== 'function')
+    throw mistake(`start is ${show(start)}, not a function`, 'Write it as start(node), which returns a command line.');
+  if (name !== undefined && typeof name !== 'string' && !isOperation('name'))
+    throw mistake(`name cannot be ${show(name)}`, "Write it like this: export const name = 'mydb';");
   // A list of nodes names the services of a compose project.
   const count = typeof nodes === 'number' ? { nodes } : {};
   const isNodeField = (key: string): boolean => NODE_FIELDS.some((field) => field === key) && !isOperation(key);

@@ -1,15 +1,5 @@
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import {
-  defineCommandClient,
-  defineSystem,
-  EXIT,
-  realClock,
-  within,
-  type Node,
-  type Run,
-  type System,
-} from '../../src/index.js';
-import { withProgramStatus } from '../adapter/program-status.js';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { EXIT, realClock, within, type Node, type Run, type System } from '../../src/internal.js';
 import { readExports } from './exports.js';
 import type { FileNode } from './nodes.js';
 import { FileStatus } from './status.js';
@@ -28,8 +18,8 @@ const nodes = [1, 2, 3].map((n) => {
 /** Adds the status of a file to a system that has these parts. */
 function runOf(exports: Exports, parts: Partial<System> = {}, more: object = {}) {
   const file = readExports('client.mjs', exports);
-  if (file.status.source === undefined) throw new Error('the file has no status');
-  const status = new FileStatus(file.path, file.status.source, file.primary !== undefined);
+  if (file.status === undefined) throw new Error('the file has no status');
+  const status = new FileStatus(file.path, file.status, file.primary !== undefined);
   const system = status.addTo({ name: 'db', ports: ['client'], recoveryMs: 1, client: {}, ...parts } as System);
   const run = { system, cluster: { nodes }, clock: realClock(), log: () => undefined, ...more } as unknown as Run;
   onTestFinished(async () => system.client.teardown?.(run));
@@ -120,7 +110,9 @@ describe('the trial of status', () => {
     [({ port }) => (port === 7003 ? Promise.reject(new Error('404')) : shards({ port })), 'status failed at db3: 404'],
     [() => Promise.reject(new Error('wrong password')), 'status failed at db1: wrong password'],
   ])('refuses %s', async (ask, text) => {
-    await expect(runOf({ ...operations, status: ask, oneLeaderPerTerm: true }).setup()).rejects.toMatchObject({
+    await expect(
+      runOf({ ...operations, status: ask, ...(text.includes('no term') && { oneLeaderPerTerm: true }) }).setup(),
+    ).rejects.toMatchObject({
       exitCode: EXIT.usage,
       message: expect.stringContaining(text) as unknown,
     });
@@ -145,7 +137,7 @@ describe('a gateway in front of nodes without clients', () => {
       asked.push(node.name);
       return node.name === 'n1' ? atGateway() : atStore(node);
     };
-    const file = { ...operations, ...exports, status: ask, oneLeaderPerTerm: false };
+    const file = { ...operations, ...exports, status: ask };
     return { asked, ...runOf(file, {}, { cluster: { nodes: [gateway, ...stores] }, tiers }) };
   }
 
@@ -159,7 +151,7 @@ describe('a gateway in front of nodes without clients', () => {
     expect(await leaders()).toEqual(['n2']);
   });
 
-  it.each<Exports>([{}, { tiers: { gold: ['alice'] } }, { tiers: 3 }])('is asked alone with %j', async (exports) => {
+  it.each<Exports>([{}, { tiers: { gold: ['elsewhere'] } }])('is asked alone with %j', async (exports) => {
     const { setup, leaders, asked } = behind(() => ({ role: 'leader', groups: 4 }), exports);
     await setup();
     expect(await leaders()).toEqual(['n1']);
@@ -187,30 +179,14 @@ describe('a gateway in front of nodes without clients', () => {
   });
 });
 
-describe('an export that is not meant as the status', () => {
-  const ofResponse = (response: Response) => response.status;
-
-  it.each<[Exports, string | undefined]>([
-    [{ status: 'draft' }, undefined],
-    [{ stats: () => 1 }, undefined],
-    [{ status: ofResponse }, 'ignoring status, because it does not take a node'],
-    [{ getStatus: status }, 'unknown export "getStatus". Did you mean status?'],
-  ])('is accepted: %o', (exports, warning) => {
-    const found = readExports('client.mjs', { ...operations, ...exports }).status;
-    expect(found.source).toBeUndefined();
-    expect(found.warning).toEqual(warning && expect.stringContaining(warning));
+describe('the export', () => {
+  it('is called whatever its parameter is named', async () => {
+    expect(await runOf({ ...operations, status: (server: FileNode) => status(server) }).leaders()).toEqual(['n2']);
   });
 
-  it("gives way to the system's own status, with a warning", async () => {
-    const printed = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-    onTestFinished(() => printed.mockRestore());
-    const { setup, ask, leaders } = runOf(answering('up'), {
-      status: async () => ({ role: 'replica' }),
-      primaries: async () => ['n3'],
-    });
-    await setup();
-    expect(printed).toHaveBeenCalledWith(expect.stringContaining('The run goes on without it.'));
-    expect([await ask(), await leaders()]).toEqual([{ role: 'replica' }, ['n3']]);
+  it('is suggested for a similar name', () => {
+    const file = readExports('client.mjs', { ...operations, getStatus: status });
+    expect([file.status, file.warnings]).toEqual([undefined, ['unknown export "getStatus". Did you mean status?']]);
   });
 
   it.each<[Exports, string]>([
@@ -221,54 +197,5 @@ describe('an export that is not meant as the status', () => {
     [{ oneLeaderPerterm: true, status }, 'Did you mean oneLeaderPerTerm?'],
   ])('is refused beside oneLeaderPerTerm: %o', (exports, text) => {
     expect(() => readExports('client.mjs', { ...operations, ...exports })).toThrow(text);
-  });
-});
-
-describe('a client program', () => {
-  /** It counts its calls in `commit`, and fails at the fourth. */
-  const PROGRAM = `let node, commit = 0;
-    require('readline').createInterface(process.stdin).on('line', (line) => {
-      const { id, f, ...call } = JSON.parse(line);
-      if (f === 'open') node = call.node;
-      else commit++;
-      const value = { role: node === 'n2' ? 'leader' : 'follower', term: 4, gauges: { commit } };
-      console.log(JSON.stringify(commit === 4 ? { id, type: 'info', error: 'lost' } : { id, type: 'ok', value }));
-    })`;
-
-  it('answers overlapping calls in turn, and is replaced after an error', async () => {
-    const exports = { command: [process.execPath, '-e', PROGRAM], operations: ['read', 'write', 'status'] };
-    expect(readExports('client.mjs', exports).operations).toEqual(['read', 'write']);
-    const { setup, ask, leaders } = runOf(exports);
-    await setup();
-    expect((await Promise.all([ask(), ask()])).map((each) => each?.gauges?.['commit'])).toEqual([2, 3]);
-    await expect(ask()).rejects.toThrow('status failed at db1: lost');
-    expect((await ask())?.gauges).toEqual({ commit: 1 });
-    expect(await leaders()).toEqual(['n2']);
-  });
-
-  const adapter = (listed: readonly string[], more: object = {}): System =>
-    withProgramStatus(
-      defineSystem({
-        name: 'db',
-        workloads: ['register'],
-        start: () => ['db'],
-        client: defineCommandClient({ command: [process.execPath, '-e', PROGRAM], operations: listed }),
-        ...more,
-      }),
-    );
-
-  it('answers for an adapter too', async () => {
-    const system = adapter(['read', 'write', 'status'], { oneLeaderPerTerm: true });
-    const run = { system, cluster: { nodes }, clock: realClock(), log: () => undefined } as unknown as Run;
-    onTestFinished(async () => system.client.teardown?.(run));
-    expect(await system.primaries?.(run, soon())).toEqual(['n2']);
-    expect(system).toMatchObject({ oneLeaderPerTerm: true, client: { operations: ['read', 'write'] } });
-  });
-
-  it('is not asked if an adapter does not list status, or has its own', async () => {
-    expect(adapter(['read', 'write'])).not.toHaveProperty('status');
-    expect(() => adapter(['read', 'write'], { oneLeaderPerTerm: true })).toThrow('it needs status');
-    const own = adapter(['read', 'write', 'status'], { status: () => ({ role: 'own' }) });
-    expect(await own.status?.(nodes[0], {} as Run, soon())).toEqual({ role: 'own' });
   });
 });

@@ -7,35 +7,40 @@ import type { ClientAdapter, NodeStatus, Run, System } from '../../src/plugin/sy
 import { NS_PER_S } from '../../src/time/clock.js';
 import { retry } from '../../src/time/retry.js';
 import { heeding } from '../../src/time/within.js';
+import type { UserFunction } from './members.js';
 import { mistake } from './mistake.js';
 import { clientPortOf, fileNode } from './nodes.js';
 import { readAnswer } from './status-answer.js';
-import type { StatusSource } from './status-export.js';
-import { CALL_MS, START_MS, StatusProgram } from './status-program.js';
 import { requireAnswers, requireAnswersByTier, requireLeaders, type Reply } from './status-trial.js';
 import { Watch } from './watch.js';
 
-/** The trial comes after the first writes, so there has been time for an election. */
-const TRIAL_MS = 5000;
+/** How long the nodes may take to show a leader, unless the system must recover sooner. */
+const TRIAL_MS = 30_000;
+const CALL_MS = 2000;
 const RETRY_MS = 250;
-/** How long a node that has never had a status is left alone after an error. Each error costs a program its process. */
+/** How long a node that has never had a status is left alone after an error. */
 const REST_NS = 5 * NS_PER_S;
 const FORM =
   "Return the node's own view, such as { role: 'leader', term: 3, gauges: { commit: 120 } }, or one for each of its " +
-  'shards, as { groups: { NAME: view } }.';
+  'shards, as { groups: { NAME: view } }. If the system has no leader, remove status.';
 const UNASKED = 'To be asked at the nodes without clients too, return { groups: {} } at the others, or export tiers.';
+
+/** What a client file says about the status of its nodes. */
+export interface StatusSource {
+  readonly ask: UserFunction;
+  readonly oneLeaderPerTerm: boolean;
+  /** The services that the file's `tiers` names. */
+  readonly tiered: readonly string[];
+}
 
 type Parts = Pick<System, 'client' | 'status' | 'primaries' | 'oneLeaderPerTerm'>;
 
 /** The `status` of a client file. */
 export class FileStatus {
-  /** The runs in which the function has turned out to be something else, with the reason. */
-  readonly #ignored = new WeakMap<Run['cluster'], Error>();
   /** The runs in which an answer has had `groups`. */
   readonly #withGroups = new WeakSet<Run['cluster']>();
   readonly #answered = new WeakSet<Node>();
   readonly #restsUntilNs = new WeakMap<Node, number>();
-  readonly #programs = new WeakMap<Node, StatusProgram>();
 
   constructor(
     private readonly path: string,
@@ -45,15 +50,9 @@ export class FileStatus {
 
   /** Replaces the status of a system, and its way of finding the leader unless that is the file's `primary`. */
   addTo<T extends Parts>(system: T): T {
-    const status: NonNullable<System['status']> = async (node, run, signal) => {
-      const reason = this.#ignored.get(run.cluster);
-      if (reason === undefined) return this.#status(node, run, signal);
-      if (system.status === undefined) throw reason;
-      return system.status(node, run, signal);
-    };
+    const status: NonNullable<System['status']> = (node, run, signal) => this.#status(node, run, signal);
     const primaries: System['primaries'] = (run, signal) =>
-      (this.hasPrimary || this.#ignored.has(run.cluster) ? system.primaries?.(run, signal) : undefined) ??
-      leadersByStatus(status, run, signal);
+      (this.hasPrimary ? system.primaries?.(run, signal) : undefined) ?? leadersByStatus(status, run, signal);
     const { oneLeaderPerTerm } = this.source;
     return { ...system, status, primaries, oneLeaderPerTerm, client: this.#withTrial(system.client) };
   }
@@ -66,16 +65,13 @@ export class FileStatus {
         await client.setup?.(run, signal);
         await this.#tryOut(run, signal);
       },
-      teardown: async (run) => {
-        await Promise.all(run.cluster.nodes.map(async (node) => this.#programs.get(node)?.end()));
-        await client.teardown?.(run);
-      },
+      teardown: async (run) => client.teardown?.(run),
     };
   }
 
   /** A file that knows nothing of tiers or groups expects to be called only for the nodes with clients. */
   #asksEveryNode({ cluster }: Run): boolean {
-    const isInTiers = ({ instance }: Node): boolean => this.source.tiered.includes(instance?.service);
+    const isInTiers = ({ instance }: Node): boolean => this.source.tiered.includes(instance?.service ?? '');
     return this.#withGroups.has(cluster) || cluster.nodes.some(isInTiers);
   }
 
@@ -121,13 +117,8 @@ export class FileStatus {
     } catch {
       signal.throwIfAborted();
     }
-    const message = `${this.path}: ${messageOf(failure)}`;
     const hasUnasked = !this.#asksEveryNode(run) && clientNodes(cluster).length < cluster.nodes.length;
-    const hint = hasUnasked ? `${FORM} ${UNASKED}` : FORM;
-    if (this.source.isCertain) throw mistake(message, hint);
-    this.#ignored.set(cluster, new Error(message));
-    run.log(`ignoring status in ${message}`);
-    process.stderr.write(`faultline: ${message}\n  The run goes on without it. ${hint}\n`);
+    throw mistake(`${this.path}: ${messageOf(failure)}`, hasUnasked ? `${FORM} ${UNASKED}` : FORM);
   }
 
   async #examine(run: Run, signal: AbortSignal): Promise<void> {
@@ -142,9 +133,8 @@ export class FileStatus {
   }
 
   #repliesOf(nodes: readonly Node[], run: Run, signal: AbortSignal): Promise<Reply[]> {
-    const limitMs = typeof this.source.ask === 'function' ? CALL_MS : START_MS;
     const replyOf = (node: Node): Promise<Reply> =>
-      this.#call(node, run, run.clock.within(limitMs, signal)).then(
+      this.#call(node, run, run.clock.within(CALL_MS, signal)).then(
         (status) => ({ node, status }),
         (error: unknown) => ({ node, error }),
       );
@@ -154,10 +144,6 @@ export class FileStatus {
   #ask(node: Node, run: Run, signal: AbortSignal): Promise<unknown> {
     const { ask } = this.source;
     // A driver's late errors are to be expected while nodes are down.
-    if (typeof ask === 'function')
-      return new Watch(() => undefined).run(() => ask(fileNode(node, clientPortOf(run.system)), signal));
-    const program = this.#programs.get(node) ?? new StatusProgram(ask, node, run);
-    this.#programs.set(node, program);
-    return program.ask(signal);
+    return new Watch(() => undefined).run(() => ask(fileNode(node, clientPortOf(run.system)), signal));
   }
 }

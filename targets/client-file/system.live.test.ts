@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import { connect as dial, type AddressInfo, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ownershipOn } from '../../runner/registry/cluster-facts.js';
 import {
   failed,
   isRefusal,
@@ -13,7 +14,7 @@ import {
   type Node,
   type Run,
   type Workload,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { withDefaults } from '../../workloads/index.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { learnSecretsOfNodes } from '../../runner/shared/node-secrets.js';
@@ -54,7 +55,7 @@ async function runOf(exports: Exports, { shared = true, provider = 'attach' } = 
   const nodes = [first, second].map(nodeAt);
   learnSecretsOfNodes(nodes);
   const parts = {
-    cluster: { nodes, provider, unexpectedExits: () => [] },
+    cluster: { nodes, provider, ownership: ownershipOn(provider), unexpectedExits: () => [] },
     system: { ports: ['client'], recoveryMs: 20 },
     workload: system.workloads[0],
     nemeses: [],
@@ -77,7 +78,7 @@ async function runOf(exports: Exports, { shared = true, provider = 'attach' } = 
       const instance = { ...node.instance, hasClients: i === index, isImplied: true };
       return { name: node.name, endpoint: (port: string) => node.endpoint(port), instance };
     });
-    const cluster = { provider, nodes: index === undefined ? nodes : views };
+    const cluster = { provider, ownership: ownershipOn(provider), nodes: index === undefined ? nodes : views };
     return tryFile(file, { ...run, id: `trial${index}`, cluster } as unknown as Run, run.id, within(60_000));
   };
   return {
@@ -135,7 +136,7 @@ describe('the exports', () => {
     [{ register: { read: forgetful, write } }, 'read has no return statement'],
     [{ read, write, port: 'db' }, 'export const port = 5432'],
     [{ read, write, promise: 'monotonic-read' }, 'Did you mean monotonic-reads?'],
-    [{ command: 'python3 client.py' }, "['python3', 'client.py']"],
+    [{ command: ['python3', 'client.py'], operations: ['read', 'write'] }, 'name it with --client'],
     [{ default: class {} }, 'export default { read, write }'],
   ])('refuses %o', async (exports, text) => {
     expect(await complaint(() => readExports(FILE, exports))).toContain(text);

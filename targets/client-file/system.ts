@@ -37,12 +37,8 @@ export function systemOf(file: ClientFile): DeployedSystem {
   const removes = Object.values(file.workloads).every((functions) => 'remove' in functions);
   const afterward = removes ? 'removes them afterward' : `leaves them, because ${file.path} exports no remove(db, key)`;
   const names = Object.values(file.workloads).flatMap((functions) => Object.keys(functions));
-  const operations = file.command === undefined ? [...new Set(names)] : file.operations;
-  // A program need not say which operations it knows.
-  const needsNaming = (name: string): boolean => operations === undefined && workloads[name]?.onlyIfGrouped === true;
   return {
-    workloads: Object.keys(file.workloads).filter((name) => !needsNaming(name)),
-    workloadsIfNamed: Object.keys(file.workloads).filter(needsNaming),
+    workloads: Object.keys(file.workloads),
     promise: (workload) => (file.promise(workload) === LINEARIZABLE ? undefined : file.promise(workload)),
     ...(file.primary === undefined ? {} : { primaries }),
     ...(typeof file.primary === 'string' ? { failover: false } : {}),
@@ -52,24 +48,19 @@ export function systemOf(file: ClientFile): DeployedSystem {
     footprint: (runId: string) => `keys that start with ${runId}-, and ${afterward}`,
     probe: (run, signal) => inSession(run, (session) => probe(session, signal)),
     client: {
-      ...(operations === undefined ? {} : { operations }),
+      operations: [...new Set(names)],
       ...defined({ preferredWorkload: preferredWorkloadOf(file) }),
       untestedIn: (workload) => untestedIn(file, workload),
-      withholds: (f, { workload }) => file.command === undefined && file.workloads[workload]?.[f] === undefined,
+      withholds: (f, { workload }) => file.workloads[workload]?.[f] === undefined,
       setup: (run, signal) => inSession(run, (session) => prepare(session, signal)),
       // Every call into the file has its own limit.
       setupMs: Infinity,
       examine: (run, signal) => inSession(run, (session) => examine(session, signal)),
-      isOpaque: () => (file.program ?? file.command) !== undefined || clientCode.hasNativeModule,
+      isOpaque: () => file.program !== undefined || clientCode.hasNativeModule,
       uncheckedOperations: (run) => (file.isTrusted ? [] : (sessionOf(run.cluster.nodes)?.loadTrial.unchecked ?? [])),
       isUntried: ({ workload }) => !file.isTrusted && !workloads[workload]?.trial?.length,
       wrongAnswerInTrial: (run) => sessionOf(run.cluster.nodes)?.wrongAnswer,
-      // With `command`, each client is a new process anyway.
-      ...(file.command === undefined && {
-        stuckClient: (run, callMs) => inSession(run, (session) => stuckClient(suspectOf(session), callMs)),
-      }),
-      startMs: (run) => sessionOf(run.cluster.nodes)?.programs?.startMs ?? 0,
-      isProgram: file.command !== undefined,
+      stuckClient: (run, callMs) => inSession(run, (session) => stuckClient(suspectOf(session), callMs)),
       routes: (run) => sessionOf(run.cluster.nodes)?.routes ?? false,
       pauses: ({ forms }) => file.pauses && Object.keys(forms ?? {}).some(isTransaction),
       open: ({ node }, run, signal) =>

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { realClock, within, type FaultlineError, type Node, type Run } from '../../src/index.js';
+import { realClock, within, type FaultlineError, type Node, type Run } from '../../src/internal.js';
 import { readExports } from './exports.js';
 import { systemOf } from './system.js';
 import { outcomeOf } from './values.js';
@@ -173,8 +173,7 @@ it.each([false, null, undefined])('takes balances that are %s for an aborted rea
 describe('a long reader', () => {
   it.each([
     [{}, false],
-    [{ extraSteps: true, pauses: true }, false],
-    [{ extraSteps: ['warm-up'] }, false],
+    [{ extraSteps: [] }, false],
     [{ extraSteps: ['pause'] }, true],
   ])('runs with the exports %j: %s', (exports, pauses) => {
     const { client } = systemOf(readExports(FILE, { connect, txn: withoutBegin(), ...exports }));

@@ -12,10 +12,10 @@ export interface Operations {
   isWrite(call: Call): boolean;
 }
 
-/** The workload's trial, up to the first operation that the client lacks. With `knowsAll`, it lacks none. */
-export function scriptOf(workload: Workload, operations: Operations, knowsAll = false): readonly TrialStep[] {
+/** The workload's trial, up to the first operation that the client lacks. */
+export function scriptOf(workload: Workload, operations: Operations): readonly TrialStep[] {
   const trial = workload.trial?.filter(({ needs = [] }) => needs.every((f) => operations.has(f))) ?? [];
-  const end = trial.findIndex(({ f }) => !(knowsAll ? f in workload.operations : operations.has(f)));
+  const end = trial.findIndex(({ f }) => !operations.has(f));
   return end < 0 ? trial : trial.slice(0, end);
 }
 

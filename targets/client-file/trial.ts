@@ -95,7 +95,7 @@ async function tryOperations(trial: ClientFileTrial, session: ClientFileSession)
   for (const node of nodes) key = await trial.retry((attempt) => trial.runScript(node, attempt));
   for (const node of nodes.slice(0, -1)) await trial.retry(() => trial.readElsewhere(node, key));
   if (sizes !== undefined) await trial.retry(() => trial.tryLargestValues(sizes), 'the trial', LARGEST_VALUES_MS);
-  if (session.programs === undefined) await trial.retry(() => trial.refusePartialCommits());
+  await trial.retry(() => trial.refusePartialCommits());
   if (session.functions['remove'] !== undefined && session.keys.size > 0) await trial.retry(() => trial.remove(key));
 }
 
@@ -112,7 +112,6 @@ async function setUp(session: ClientFileSession, signal: AbortSignal): Promise<C
   await trial.retry(() => trial.ready(), 'ready to return');
   if (session.functions['setup'] !== undefined)
     await session.setups.once(session, () => trial.retry((attempt) => trial.setup(attempt), 'setup'));
-  await session.programs?.begin(signal);
   return trial;
 }
 
@@ -158,8 +157,7 @@ class ClientFileTrial {
     private readonly session: ClientFileSession,
     private readonly signal: AbortSignal,
   ) {
-    const { workload, programs, file } = session;
-    this.#script = scriptOf(workload, session, programs !== undefined && file.operations === undefined);
+    this.#script = scriptOf(session.workload, session);
     const { system, promise, livenessBoundMs = 0 } = session.run;
     this.#limitMs = Math.max(recoveryLimitMs(system), promise === EVENTUAL ? unstretched(livenessBoundMs) : 0);
     this.#lagMs = this.#limitMs;
@@ -478,7 +476,7 @@ class ClientFileTrial {
     const client = new FileClient(this.session, node);
     try {
       await client
-        .open(this.#within(CALL_MS + (this.session.programs?.startMs ?? 0)))
+        .open(this.#within(CALL_MS))
         .catch(this.#failure(`cannot connect to ${labelOf(node)}`, HINTS['open-failed']));
       return await work(client);
     } finally {

@@ -1,6 +1,6 @@
 import { deflateSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { realClock, within, type Node, type Run } from '../../src/index.js';
+import { realClock, within, type Node, type Run } from '../../src/internal.js';
 import { readExports } from './exports.js';
 import { systemOf } from './system.js';
 import { ValueSizes } from './value-sizes.js';

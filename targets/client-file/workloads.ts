@@ -6,8 +6,16 @@ import { READ_REPLICA } from '../../src/history/replicas.js';
 import type { OperationForm, Workload } from '../../src/plugin/workload.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { isLevel, isTimeless } from '../../runner/registry/promises.js';
-import { lookUp } from '../../runner/shared/suggest.js';
-import { hasAny, identifierOf, membersOf, type Exports, type Functions, type UserFunction } from './members.js';
+import { syntaxOf } from './function-syntax.js';
+import {
+  hasAny,
+  identifierOf,
+  membersOf,
+  originalOf,
+  type Exports,
+  type Functions,
+  type UserFunction,
+} from './members.js';
 import { mistake, show } from './mistake.js';
 import { SETTING_ROWS } from './settings.js';
 import { isConverted } from './values.js';
@@ -17,14 +25,9 @@ const HOOK_PARAMETERS: Readonly<Record<string, readonly string[]>> = {
   setup: ['db'],
   remove: ['db', 'key'],
   close: ['db'],
+  create: ['db', 'key'],
 };
-const HOOKS = Object.keys(HOOK_PARAMETERS);
-/** The start of a function whose body is a block rather than an expression. */
-const BLOCK_BODY = /^[\w\s]*\([^()]*\)\s*(=>\s*)?\{/;
-/** The start of a function with a rest parameter or a default value. */
-const OPTIONAL_PARAMETERS = /^[^)]*(\.\.\.|=(?!>))/;
-/** A return statement, or a body whose source cannot be read. */
-const MAY_RETURN = /\breturn\b|\[native code\]/;
+const HOOKS = ['connect', 'setup', 'remove', 'close'];
 
 /** A leading underscore marks a helper. */
 const INNER_UNDERSCORES = /(?<=[a-z])_/gi;
@@ -44,17 +47,12 @@ const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Returns the operations and hooks of each workload that the file implements. Throws a usage error if it has none. */
-export function workloadsOf(exports: Exports, hasCommand: boolean): Readonly<Record<string, Functions>> {
+export function workloadsOf(exports: Exports): Readonly<Record<string, Functions>> {
   const candidates = candidatesFor(exports);
   // A file exports a workload's operations either in a group that is named after it, or flat, at the top level.
   const grouped = candidates.filter((workload) => isRecord(exports[workload.name]));
   const isExported = (f: string): boolean => typeof exports[f] === 'function';
   const flat = candidates.filter((workload) => !grouped.includes(workload) && requiredBy(workload).every(isExported));
-  if (hasCommand) {
-    if (grouped.length + flat.length > 0)
-      throw mistake('it exports both command and operations', 'Remove one or the other.');
-    return workloadsOfProgram(exports);
-  }
   refuseAmbiguous(flat);
   // With a group, the functions that it contains may also be exported.
   const standalone = flat.filter((workload) => !grouped.some((group) => isSubset(workload, group)));
@@ -72,23 +70,6 @@ function candidatesFor(exports: Exports): readonly Workload[] {
   return Object.values(workloads).filter(
     ({ name, operations, onlyIfGrouped = false }) => !onlyIfGrouped || hasAny(exports[name], operations),
   );
-}
-
-/** A program performs the operations, so the file contributes only hooks. */
-function workloadsOfProgram(exports: Exports): Readonly<Record<string, Functions>> {
-  const listed = listedOperations(exports);
-  const isSupported = (f: string): boolean => listed === undefined || listed.includes(f);
-  const supported = Object.values(workloads).filter((workload) => requiredBy(workload).every(isSupported));
-  if (supported.length === 0) throw mistake('operations has too few names for any workload', 'List all that it knows.');
-  return Object.fromEntries(supported.map((workload) => [workload.name, functionsOf(exports, hooksOf(workload))]));
-}
-
-/** The operations that the file lists for its program, without `status`. Throws a usage error for an unknown one. */
-export function listedOperations({ operations: list }: Exports): readonly string[] | undefined {
-  if (!Array.isArray(list)) return undefined;
-  const known = Object.fromEntries(Object.values(workloads).flatMap(({ operations }) => Object.entries(operations)));
-  for (const f of list) lookUp('operation', String(f), { ...known, status: true });
-  return (list as readonly string[]).filter((f) => f in known);
 }
 
 /** One function cannot return the results of two workloads. */
@@ -111,7 +92,7 @@ function functionsOfWorkload(exports: Exports, workload: Workload): Functions {
   const shared = Object.fromEntries(Object.entries(exports).filter(([f]) => !spanning.includes(f)));
   const members = isRecord(group) ? { ...shared, [workload.name]: undefined, ...membersOf(group) } : shared;
   refuseMisspelled(members, workload);
-  const names = [...hooksOf(workload, group), ...Object.keys(workload.operations)];
+  const names = [...hooksOf(workload), ...Object.keys(workload.operations)];
   const functions = functionsOf(members, names, workload.forms);
   const required = [...requiredBy(workload), ...(spanning.some((f) => f in functions) ? spanning : [])];
   const missing = required.filter((f) => functions[f] === undefined);
@@ -150,13 +131,16 @@ function isPresent(exports: Exports, name: string): boolean {
 }
 
 /** Whether `key` differs from `name` by case and underscores, one letter or the order of letters, or is a synonym. */
-function resembles(key: string, name: string): boolean {
+export function resembles(key: string, name: string, synonyms = synonymsOf(name)): boolean {
   const word = key.replace(INNER_UNDERSCORES, '').toLowerCase();
   const allowedEdits = name.length > 3 ? 1 : 0;
   if (distance(word, name.toLowerCase()) <= allowedEdits) return true;
   if (sortedLetters(word) === sortedLetters(name)) return true;
-  const synonyms = SYNONYMS[name] ?? Object.values(workloads).flatMap(({ forms }) => forms?.[name]?.synonyms ?? []);
   return synonyms.some((synonym) => synonym.toLowerCase() === word);
+}
+
+function synonymsOf(name: string): readonly string[] {
+  return SYNONYMS[name] ?? Object.values(workloads).flatMap(({ forms }) => forms?.[name]?.synonyms ?? []);
 }
 
 function sortedLetters(word: string): string {
@@ -165,10 +149,7 @@ function sortedLetters(word: string): string {
 
 /** Picks those of the named functions that the file has, and checks each. */
 function functionsOf(members: Exports, names: readonly string[], forms: Workload['forms'] = {}): Functions {
-  // An `ack` or `create` that is not a function is a setting of the file's own.
-  const isSetting = (f: string): boolean =>
-    (f === 'create' || forms[f]?.follows !== undefined) && typeof members[f] !== 'function';
-  const present = names.filter((f) => members[f] !== undefined && !isSetting(f));
+  const present = names.filter((f) => members[f] !== undefined);
   for (const f of present) checkFunction(f, members[f], forms[f]);
   return Object.fromEntries(present.map((f) => [f, members[f] as UserFunction]));
 }
@@ -177,15 +158,12 @@ function checkFunction(f: string, value: unknown, form: OperationForm | undefine
   const signature = signatureOf(f, form);
   const hint = `Write it as ${signature}. db is the result of connect, or { host, port } if there is none.`;
   if (typeof value !== 'function') throw mistake(`${f} is ${show(value)}, not a function`, hint);
-  const source = String(value);
-  // With rest or default parameters, `length` says nothing about what the function takes.
-  const problem = OPTIONAL_PARAMETERS.test(source) ? undefined : arityProblem(f, value.length, form);
+  const { hasOptionalParameters, neverReturns } = syntaxOf(String(originalOf(value)));
+  const problem = hasOptionalParameters ? undefined : arityProblem(f, value.length, form);
   if (problem !== undefined) throw mistake(`${f} has ${problem} parameters`, hint);
   // The trial would find this too, but only after waiting as it does for a replica that lags behind.
   const needsResult = isConverted(form) || form?.refusal !== undefined;
-  const returnsNothing = BLOCK_BODY.test(source) && !MAY_RETURN.test(source);
-  if (needsResult && returnsNothing)
-    throw mistake(`${f} has no return statement`, `Return the result of ${signature}.`);
+  if (needsResult && neverReturns) throw mistake(`${f} has no return statement`, `Return the result of ${signature}.`);
 }
 
 function arityProblem(f: string, arity: number, form: OperationForm | undefined): 'too few' | 'too many' | undefined {
@@ -234,10 +212,8 @@ function tellingNames(workload: Workload): readonly string[] {
   return Object.keys(operations).filter((f) => !optional.includes(f) || isTelling(f));
 }
 
-/** In a file that needs no group, a top-level `create` is an ordinary name. */
-function hooksOf({ fixedKeys, onlyIfGrouped = false }: Workload, group?: unknown): readonly string[] {
-  const isMeant = onlyIfGrouped || (isRecord(group) && 'create' in group);
-  return isMeant && fixedKeys !== undefined ? [...HOOKS, 'create'] : HOOKS;
+function hooksOf({ fixedKeys }: Workload): readonly string[] {
+  return fixedKeys === undefined ? HOOKS : [...HOOKS, 'create'];
 }
 
 function isSubset(workload: Workload, other: Workload): boolean {

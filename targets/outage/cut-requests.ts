@@ -1,4 +1,3 @@
-import { CLIENT_LINKS } from '../../src/control/capability.js';
 import { clientNodes } from '../../src/control/cluster.js';
 import { hasDisposableData } from '../../src/control/ownership.js';
 import type { Run } from '../../src/plugin/system.js';
@@ -14,7 +13,7 @@ const ALL = 1_000_000;
  */
 export function cutRequests({ cluster }: Run, open: Outage['open']): RelayedOutage | undefined {
   const links = cluster.clientLinks;
-  if (links === undefined || !cluster.supports(CLIENT_LINKS) || !hasDisposableData(cluster)) return undefined;
+  if (links === undefined || !cluster.supports('client-links') || !hasDisposableData(cluster)) return undefined;
   const nodes = clientNodes(cluster).map(({ name }) => name);
   let requests = 0;
   return {

@@ -2,7 +2,7 @@
 import { connect as dial } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, it, type TestContext } from 'vitest';
-import { defineClient, failed, messageOf, realClock, within, type Endpoint, type Run } from '../../src/index.js';
+import { defineClient, failed, messageOf, realClock, within, type Endpoint, type Run } from '../../src/internal.js';
 import { registerWorkload } from '../../workloads/register/index.js';
 import { AdapterSession } from '../adapter/session.js';
 import { tryAdapter } from '../adapter/trial.js';

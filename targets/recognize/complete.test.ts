@@ -1,15 +1,20 @@
 import { expect, it, vi } from 'vitest';
+import { ownershipOn } from '../../runner/registry/cluster-facts.js';
 import { testClock } from '../../clusters/sim/testing/clock.js';
-import { EXIT, type Call, type DeployedSystem, type Outcome, type Run } from '../../src/index.js';
+import { EXIT, SeparateServers, type Call, type DeployedSystem, type Outcome, type Run } from '../../src/internal.js';
 import { FaultlineError } from '../../src/errors.js';
-import { SeparateServers } from '../../src/internal.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { setUpWhenComplete, whileForming } from './complete.js';
 
 /** Sets up a known database whose writes end as given, in virtual time. */
 function setUp(invoke: (call: Call) => Promise<Outcome>, workload = 'set', more = {}): Promise<void> {
   const clock = testClock();
-  const cluster = { provider: 'at', nodes: [{ name: 'n1', state: async () => 'running' }], ...more };
+  const cluster = {
+    provider: 'at',
+    ownership: ownershipOn('at'),
+    nodes: [{ name: 'n1', state: async () => 'running' }],
+    ...more,
+  };
   const run = { clock, cluster, system: { client: {} }, nemeses: [], workload, concurrency: 1 } as unknown as Run;
   const client = { open: async () => ({ invoke, [Symbol.asyncDispose]: async () => undefined }) };
   return setUpWhenComplete(
@@ -58,7 +63,7 @@ it.each([
 ])('blames a node that dies during the trial, and not the refused connection (%#)', async (tail, message) => {
   const exits: object[] = [];
   const invoke = async (): Promise<Outcome> => (exits.push({ node: 'n1', signal: 'SIGKILL', tail }), denied);
-  const copy = { provider: 'compose', unexpectedExits: () => exits };
+  const copy = { provider: 'compose', ownership: ownershipOn('compose'), unexpectedExits: () => exits };
   await expect(setUp(invoke, 'set', copy)).rejects.toMatchObject({ message, exitCode: EXIT.usage });
 });
 
@@ -70,7 +75,7 @@ it.each([
 ])('with %s and the jobs %j, accepts that servers stay apart (%s)', async (provider, running, reasons, finalAt) => {
   let turn = 0;
   const attempt = whileForming(
-    { provider, jobs: async () => ({ running }) },
+    { ownership: ownershipOn(provider), jobs: async () => ({ running }) },
     () => Promise.reject(new SeparateServers(`they do not form one cluster: ${reasons[turn]}`, '')),
     { now: () => turn * 10e9 },
   );
@@ -82,6 +87,6 @@ it.each([
 
 it('also waits if a plug-in says that the servers are not one cluster', async () => {
   const refusal = new FaultlineError('separate', 'a and b do not form one cluster', { kind: 'usage' });
-  const attempt = whileForming({ provider: 'compose' }, () => Promise.reject(refusal));
+  const attempt = whileForming({ ownership: ownershipOn('compose') }, () => Promise.reject(refusal));
   await expect(attempt(new AbortController().signal)).rejects.toMatchObject({ code: 'forming' });
 });

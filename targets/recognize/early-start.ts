@@ -1,10 +1,11 @@
 import type { Capability } from '../../src/control/capability.js';
 import type { Cluster } from '../../src/control/cluster.js';
-import { declaredOwnership, withOwnership } from '../../src/control/ownership.js';
+import { withOwnership } from '../../src/control/ownership.js';
 import type { ClusterProvider, ProvisionRequest } from '../../src/control/provider.js';
 import { Random } from '../../src/random/random.js';
 import { showTime } from '../../src/text.js';
 import { realClock, wallClock } from '../../src/time/clock.js';
+import { ownershipBy } from '../../runner/registry/cluster-facts.js';
 import { temporaryFolder } from '../../runner/shared/temporary-folder.js';
 import { isPreparedFor } from './expected-needs.js';
 import { withStartLogs } from './start-logs.js';
@@ -33,7 +34,7 @@ export class EarlyStart {
 
   async provision(provider: ClusterProvider, request: EarlyRequest): Promise<Cluster> {
     this.#prepared = request.laterNeeds ?? [];
-    const ownership = declaredOwnership(provider, request.deployment);
+    const ownership = ownershipBy(provider, request.deployment);
     const cluster = await provider.provision({
       ...request,
       ...PORTS,

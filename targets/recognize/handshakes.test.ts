@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { within, type Endpoint, type KnownDatabase } from '../../src/index.js';
+import { within, type Endpoint, type KnownDatabase } from '../../src/internal.js';
 import { identify, isServing } from './handshakes.js';
 
 async function serve(onSocket: (socket: Socket) => void): Promise<Endpoint> {

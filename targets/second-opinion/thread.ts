@@ -27,7 +27,7 @@ export interface ThreadTask {
   /** Without a client file, the client is that of the system. */
   readonly path: string | undefined;
   readonly system: Pick<Run['system'], 'name' | 'ports'>;
-  readonly cluster: Owned & { readonly nodes: readonly NodeData[] };
+  readonly cluster: Owned & { readonly provider: string; readonly nodes: readonly NodeData[] };
   readonly run: Pick<Run, (typeof PLAIN_FIELDS)[number]>;
   readonly calls: readonly { readonly call: Call; readonly home: string }[];
   readonly limitMs: number;

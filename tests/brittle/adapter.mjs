@@ -1,4 +1,5 @@
-import { defineSystem, exchangerFor } from 'faultline';
+import { defineSystem } from 'faultline';
+import { exchangerFor } from '../../dist/src/control/http-client.js';
 import { runStore } from './store.mjs';
 
 const SERVER = new URL('server.mjs', import.meta.url);

@@ -1,6 +1,7 @@
 // Nodes that tell each other their addresses, as those of many databases do.
 import { fileURLToPath } from 'node:url';
-import { announcedBy, defineSystem, neverConnected } from 'faultline';
+import { defineSystem, neverConnected } from 'faultline';
+import { announcedBy } from '../../dist/src/control/cluster.js';
 
 const SERVER = fileURLToPath(new URL('server.mjs', import.meta.url));
 const textOf = ({ host, port }) => `${host}:${port}`;

@@ -1,5 +1,6 @@
 // A store that loses acknowledged writes only if it is killed while it is busy. With hasty=false, it is correct.
-import { defineSystem, failed, HttpClient } from 'faultline';
+import { defineSystem, failed } from 'faultline';
+import { HttpClient } from '../../dist/src/control/http-client.js';
 
 const SERVER = new URL('server.mjs', import.meta.url);
 

@@ -4,7 +4,7 @@ import { composeObstacle } from '../../clusters/docker/testing/compose-images.js
 import { docker, startProject } from '../../clusters/docker/testing/running-project.js';
 import { imageVariables } from '../../clusters/docker/testing/stand-in.js';
 import { standIn } from '../../clusters/docker/testing/stand-ins/redis.js';
-import { EXIT } from '../../src/index.js';
+import { EXIT } from '../../src/internal.js';
 import { scratchFolder } from '../command.js';
 import { eventually, launch } from './programs.js';
 

@@ -1,6 +1,6 @@
 /** Runs commands at the S3 server of the tests. Every address that it names is on the loopback interface. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { EXIT } from '../../src/index.js';
+import { EXIT } from '../../src/internal.js';
 import { run, scratchFolder } from '../command.js';
 import { KEY, S3Server, type Asked } from '../s3/server.js';
 import { Refusal } from '../s3/store.js';

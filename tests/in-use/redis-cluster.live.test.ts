@@ -1,7 +1,7 @@
 // @module-tag waiting
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { EXIT, within, type Node } from '../../src/index.js';
+import { EXIT, within, type Node } from '../../src/internal.js';
 import { ask, askAll, infoOf } from '../../systems/redis/known/servers.js';
 import { owns, slotOf, viewsAt } from '../../systems/redis/known/slots.js';
 import { listIn, type Command } from '../../systems/redis/resp.js';

@@ -1,6 +1,6 @@
 /** Compares real servers before and after faultline. tests/minio.live.test.ts does the same for an object store. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import { EXIT } from '../../src/index.js';
+import { EXIT } from '../../src/internal.js';
 import { eventually, HOST, isInstalled, launch } from './programs.js';
 import { etcd, mariadb, mongodb, nats, postgres, POSTGRES_BIN, rabbitmq, redis, type ServerInUse } from './servers.js';
 

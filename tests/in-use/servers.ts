@@ -6,7 +6,7 @@ import { connect } from 'amqplib';
 import { execa } from 'execa';
 import { MongoClient } from 'mongodb';
 import { onTestFinished } from 'vitest';
-import { HttpClient, realClock, within } from '../../src/index.js';
+import { HttpClient, realClock, within } from '../../src/internal.js';
 import { Gateway } from '../../systems/etcd/gateway.js';
 import { NatsConnection } from '../../systems/nats/connection.js';
 import { ask } from '../../systems/nats/stream.js';

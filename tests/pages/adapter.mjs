@@ -1,5 +1,6 @@
 // A client adds to the shard on its own node, and reads all shards.
-import { defineSystem, exchangerFor, failed } from 'faultline';
+import { defineSystem, failed } from 'faultline';
+import { exchangerFor } from '../../dist/src/control/http-client.js';
 import { runStore } from './store.mjs';
 
 const SERVER = new URL('server.mjs', import.meta.url);

@@ -8,7 +8,7 @@ import { freePort } from '../../clusters/host/sockets.js';
 import { engineProxy } from '../../clusters/docker/testing/engine-proxy.js';
 import { engineObstacle } from '../../clusters/docker/testing/engine.js';
 import { condaObstacle } from '../../clusters/docker/testing/stand-in.js';
-import { whyUnreachable } from '../../src/index.js';
+import { whyUnreachable } from '../../src/internal.js';
 import { BIN, faultline, lines, scratchFolder } from '../command.js';
 import { longerRuns } from '../long-runs.js';
 import { installNode } from './conda-node.js';

@@ -18,3 +18,9 @@ export async function processesIn(folder: string): Promise<readonly string[]> {
   const { stdout } = await execa('find', find, { reject: false });
   return stdout.split('\n').filter(Boolean);
 }
+
+/** The first lines of a program in Python that uses the helper of the examples. */
+export const PYTHON_PREAMBLE = `import sys
+sys.dont_write_bytecode = True
+sys.path.insert(0, ${JSON.stringify(join(import.meta.dirname, '../../examples/programs/python'))})
+import faultline`;

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { createConnection, type Connection, type ConnectionOptions } from 'mysql2/promise';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { throwawayCertificate } from '../../clusters/shared/statements/certificate.js';
-import type { Endpoint, Reply, Statement } from '../../src/index.js';
+import type { Endpoint, Reply, Statement } from '../../src/internal.js';
 import { scratchFolder } from '../command.js';
 import { HOST } from '../in-use/programs.js';
 import { longerRuns } from '../long-runs.js';

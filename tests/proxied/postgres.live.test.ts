@@ -8,7 +8,7 @@ import { execa } from 'execa';
 import { Client } from 'pg';
 import postgres from 'postgres';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Endpoint } from '../../src/index.js';
+import type { Endpoint } from '../../src/internal.js';
 import { hasPostgres, PASSWORD, startPostgres, type Server } from './servers.js';
 import { proxyTo, record, testUses, type Database } from './uses.js';
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Endpoint } from '../../src/index.js';
+import type { Endpoint } from '../../src/internal.js';
 import { isInstalled } from '../in-use/programs.js';
 import { PASSWORD, startRedis, type Server } from './servers.js';
 import { proxyTo, record, testUses } from './uses.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa, type Options } from 'execa';
 import { throwawayCertificate } from '../../clusters/shared/statements/certificate.js';
-import type { Endpoint } from '../../src/index.js';
+import type { Endpoint } from '../../src/internal.js';
 import { freePorts } from '../../systems/shared/testing/free-ports.js';
 import { eventually, HOST } from '../in-use/programs.js';
 

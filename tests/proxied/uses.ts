@@ -2,7 +2,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { StatementProxy } from '../../clusters/shared/statements/proxy.js';
-import type { Endpoint, Protocol, Reply, Statement } from '../../src/index.js';
+import type { Endpoint, Protocol, Reply, Statement } from '../../src/internal.js';
 import { HOST } from '../in-use/programs.js';
 
 export interface Use {

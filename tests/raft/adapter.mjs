@@ -1,6 +1,7 @@
 // The adapter of a small Raft store with nine classic bugs. Its options cover the ways in which such stores differ.
 import { fileURLToPath } from 'node:url';
-import { defineSystem, failed, HttpClient } from 'faultline';
+import { defineSystem, failed } from 'faultline';
+import { HttpClient } from '../../dist/src/control/http-client.js';
 
 const SERVER = fileURLToPath(new URL('server.mjs', import.meta.url));
 const WORKLOADS = ['register', 'append'];

@@ -1,5 +1,5 @@
 /** The systems that stand for a user's adapters. */
-import { defineSystem, type System } from '../../src/index.js';
+import { defineSystem, type System } from '../../src/internal.js';
 import { synodSystem } from '../../systems/synod/index.js';
 
 const mydb = defineSystem({

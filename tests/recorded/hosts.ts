@@ -1,6 +1,6 @@
 /** Fixed answers for the questions that planning asks of a machine. */
 import { capabilitiesOf as besideStart } from '../../clusters/host/capabilities.js';
-import { CLIENT_LINKS, CAPABILITIES } from '../../src/control/capability.js';
+import { CLUSTER_CAPABILITIES } from '../../src/control/capability.js';
 import type {
   ClusterCapability,
   Deployment,
@@ -9,7 +9,7 @@ import type {
   Layout,
   LinkMode,
   Support,
-} from '../../src/index.js';
+} from '../../src/internal.js';
 import { PROJECTS, type Project } from './projects.js';
 
 type Capabilities = HostReport['capabilities'];
@@ -17,7 +17,7 @@ type Capabilities = HostReport['capabilities'];
 const YES = { ok: true, by: 'this host' } as const;
 const NO = { ok: false, why: 'this host cannot', remedy: 'Use another host.' } as const;
 const OF_SYSTEMS = ['membership', 'transfer'];
-const OF_HOSTS = [...Object.keys(CAPABILITIES), CLIENT_LINKS, 'addresses'].filter((name) => !OF_SYSTEMS.includes(name));
+const OF_HOSTS = Object.keys(CLUSTER_CAPABILITIES).filter((name) => !OF_SYSTEMS.includes(name));
 const OF_DISKS = ['disk-damage', 'full-disk', 'slow-disk', 'power-loss'] as const;
 const OF_PACKETS = ['link-loss', 'link-duplicate', 'link-reorder', 'addresses', 'full-disk', 'power-loss'] as const;
 

@@ -1,5 +1,5 @@
 /** What the deployments of the recorded cases consist of. */
-import type { DatabaseFacts, Instance } from '../../src/index.js';
+import type { DatabaseFacts, Instance } from '../../src/internal.js';
 
 export type Project = keyof typeof PROJECTS;
 

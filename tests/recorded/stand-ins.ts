@@ -5,7 +5,7 @@ import { onTestFinished, vi } from 'vitest';
 import { clusters, databases, systems } from '../../runner/registry/built-ins.js';
 import { openPrivateFolder } from '../../runner/store/private-folder.js';
 import { FaultlineError } from '../../src/errors.js';
-import type { Cluster, ClusterProvider, Endpoint, ProvisionRequest, System } from '../../src/index.js';
+import type { Cluster, ClusterProvider, Endpoint, ProvisionRequest, System } from '../../src/internal.js';
 import { ADAPTERS } from './adapters.js';
 import { layoutOf, reportOn } from './hosts.js';
 import { DATABASE_FACTS, type Project } from './projects.js';

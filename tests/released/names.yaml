@@ -1,19 +1,11 @@
-# What releases have published, separated by spaces. Add to these lists with each release, and never remove a name.
+# Names that the manual of the latest release shows, separated by spaces. Removing one needs a step in CHANGELOG.md.
 exports:
-  faultline: CAPABILITIES EXIT FaultlineError History HttpClient LINK_MODES LONGEST_FAULT NS_PER_MS NS_PER_S
-    OUTCOME RUN_MATTERS Random STOP_SIGNALS TableBuilder ValueTable aimAtLeader announcedBy anyInForce
-    assertModel bridge canonical chooseTargets clientNodes commonestError completeGrudge deafenFirst
-    defineChecker defineClient defineCluster defineCommandClient defineModel defineNemesis defineSuite
-    defineSystem defineWorkload detourWords exchangerFor explore exploreToEnd failed faultsOf gen grudgeFaults
-    grudgeRecord halves hashString hears heeding isClientOp isNamedClient isNumber isRecord isUsageError
-    isolateFirst kindHit kindsOn labelOf leaderLimitMs leastLoadMs leastNodes majoritiesRing majoritySize
-    mergeVerdicts messageOf minoritySize mix32 muteFirst needsOf nemesisOf neverConnected notData
-    noticedFaultMs numbersFor oneWay pairFaults parseJson partWords realClock recoveryLimitMs releaseNode
-    reserveNode servedInPart slowStartMs splitMinority startLimitMs tableFrom tableOf valueOf waitUntil
-    wallClock whoLeads wholeNumber whySilent whyUnreachable within withoutBigints
-  faultline/checkers: FaultlineError PROMISES Recorder appendListModel appendStringModel casRegisterModel
+  faultline: FaultlineError answeredBy bridge changesData defineAdmin defineChecker defineClient defineCluster
+    defineDatabase defineModel defineNemesis defineSuite defineSystem defineWorkload explore failed gen
+    grudgeFaults grudgeRecord halves isolateFirst neverConnected waitUntil
+  faultline/checkers: FaultlineError Recorder appendListModel appendStringModel casRegisterModel
     checkLinearizable checkLinearizableParallel checkPromise consensusModel counterModel defineModel
-    fencedMutexModel fifoQueueModel growOnlyCounterModel kvModel listAppendModel models multiRegisterModel
+    fencedMutexModel fifoQueueModel growOnlyCounterModel kvModel listAppendModel multiRegisterModel
     mutexModel ownerMutexModel priorityQueueModel registerModel setModel stackModel uniqueIdsModel
     unorderedQueueModel
 plugins:

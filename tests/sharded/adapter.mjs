@@ -61,7 +61,7 @@ export default defineSystem({
   // With only one reported leader, this would tell faultline that the store has no shards.
   oneLeaderPerTerm: ({ groups }) => groups,
   survivesPower: true,
-  unbearable: Object.fromEntries(DAMAGE.map((kind) => [`disk ${kind}`, 'the journal has no checksums or repair'])),
+  unbearable: Object.fromEntries(DAMAGE.map((kind) => [`disk/${kind}`, 'the journal has no checksums or repair'])),
   appendOnlyFiles: (files) => files.filter((file) => file.endsWith('.jsonl')),
   tier,
   // Without groups, faultline cannot know which two nodes are the majority of a shard.

@@ -1,5 +1,6 @@
 // The adapter that a new user would write for store.mjs: it says nothing about failover. Its variants do.
-import { defineSystem, exchangerFor } from 'faultline';
+import { defineSystem } from 'faultline';
+import { exchangerFor } from '../../dist/src/control/http-client.js';
 import { runStore } from './store.mjs';
 
 const SERVER = new URL('server.mjs', import.meta.url);

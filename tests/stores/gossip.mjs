@@ -1,5 +1,6 @@
 // A store without a leader, and its adapter. Each node keeps every write under a unique name and tells the others.
-import { defineSystem, exchangerFor } from 'faultline';
+import { defineSystem } from 'faultline';
+import { exchangerFor } from '../../dist/src/control/http-client.js';
 import { FLAWS, runGossip } from './gossip-store.mjs';
 
 const SERVER = new URL('server.mjs', import.meta.url);

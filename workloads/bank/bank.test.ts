@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import { checkerOf } from '../../runner/registry/built-ins.js';
 import { CONTEXT } from '../../checkers/testing/script.js';
-import { gen, History, type Op, type Run } from '../../src/index.js';
-import { BANK } from '../../src/internal.js';
+import { BANK, gen, History, type Op, type Run } from '../../src/internal.js';
 import { bankWorkload } from './index.js';
 
 const RUN = { concurrency: 4, system: { client: {} } } as Run;

@@ -1,5 +1,4 @@
-import { gen, type Generator, type Workload } from '../../src/index.js';
-import { BANK } from '../../src/internal.js';
+import { BANK, gen, type Generator, type Workload } from '../../src/internal.js';
 import { perClient, untilOk } from '../shared/final-phase.js';
 import { withLongReaders } from '../shared/long-readers.js';
 

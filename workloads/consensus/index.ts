@@ -1,4 +1,4 @@
-import type { Workload } from '../../src/index.js';
+import type { Workload } from '../../src/internal.js';
 import { finalPhase, finalValue } from '../shared/final-phase.js';
 import { rotatingKeys } from '../shared/rotating-keys.js';
 import { A, B, OR_THE_SERVER } from '../shared/trial.js';

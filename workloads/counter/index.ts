@@ -1,4 +1,4 @@
-import type { Workload } from '../../src/index.js';
+import type { Workload } from '../../src/internal.js';
 import { finalPhase } from '../shared/final-phase.js';
 import { ONE_READS, readsAndChanges } from '../shared/rotating-keys.js';
 import { calls, readBack, readForm, unwritten, WRITE_FORM } from '../shared/trial.js';

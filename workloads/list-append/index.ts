@@ -1,4 +1,4 @@
-import type { Workload } from '../../src/index.js';
+import type { Workload } from '../../src/internal.js';
 import { MIXED, READS, transactions, transactionTrial, UPDATES } from '../shared/transactions.js';
 import { A, B } from '../shared/trial.js';
 

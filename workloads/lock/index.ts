@@ -1,4 +1,4 @@
-import { gen, type Workload, type Generator, type Key, type Op, type Run } from '../../src/index.js';
+import { gen, type Generator, type Key, type Op, type Run, type Workload } from '../../src/internal.js';
 import { finalValue, perClient } from '../shared/final-phase.js';
 import { A, B, decides } from '../shared/trial.js';
 import { lockLoad } from './load.js';

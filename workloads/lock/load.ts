@@ -1,4 +1,12 @@
-import { gen, NS_PER_MS, type Generator, type GeneratorContext, type Key, type Op, type Run } from '../../src/index.js';
+import {
+  gen,
+  NS_PER_MS,
+  type Generator,
+  type GeneratorContext,
+  type Key,
+  type Op,
+  type Run,
+} from '../../src/internal.js';
 
 /** A lock is replaced after this many attempts, because a grant with a lost acknowledgment can block it forever. */
 const ATTEMPTS_PER_KEY = 60;

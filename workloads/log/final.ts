@@ -2,8 +2,7 @@
  * The final phase of a log. A client sends a marker, and polls until it has read it. That proves that it has reached
  * the end without asking the broker where the end is.
  */
-import { clientNodes, gen, NS_PER_MS, type Generator, type Op, type Run } from '../../src/index.js';
-import { LOG_PARTITIONS } from '../../src/internal.js';
+import { clientNodes, gen, LOG_PARTITIONS, NS_PER_MS, type Generator, type Op, type Run } from '../../src/internal.js';
 import { finalValue, perClient } from '../shared/final-phase.js';
 import { abilitiesOf, after, consume, isOffset, partitionOf, poll, recordsIn, type Reader } from './reader.js';
 import { join } from './transactions.js';

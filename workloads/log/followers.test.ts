@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { followersChecker } from '../../checkers/log/followers.js';
 import { log } from '../../checkers/log/index.js';
-import { gen, History, type CheckContext, type Op, type Run } from '../../src/index.js';
-import { COMPACTED, FOLLOWERS } from '../../src/internal.js';
+import { COMPACTED, FOLLOWERS, gen, History, type CheckContext, type Op, type Run } from '../../src/internal.js';
 import { followersLoad } from './followers.js';
 import { logWorkload } from './index.js';
 

@@ -5,8 +5,17 @@
  * Now and then the log is trimmed, and the followers start again at the oldest record that remains. That waits until
  * all have read so far, because a follower whose offset is gone would be sent away before it could show anything.
  */
-import { gen, NS_PER_MS, wholeNumber, type Generator, type Op, type OpDraft, type Workload } from '../../src/index.js';
-import { FOLLOWED_PARTITION as key, LONGEST_FOLLOWER_PAUSE_MS } from '../../src/internal.js';
+import {
+  FOLLOWED_PARTITION as key,
+  gen,
+  LONGEST_FOLLOWER_PAUSE_MS,
+  NS_PER_MS,
+  wholeNumber,
+  type Generator,
+  type Op,
+  type OpDraft,
+  type Workload,
+} from '../../src/internal.js';
 import { abilitiesIn, after, isOffset, poll, type Reader } from './reader.js';
 
 /** The pause between two calls grows with the run, so that even a night has only thousands of records. */

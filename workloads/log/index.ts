@@ -1,5 +1,4 @@
-import type { Workload } from '../../src/index.js';
-import { LOG_PARTITIONS } from '../../src/internal.js';
+import { LOG_PARTITIONS, type Workload } from '../../src/internal.js';
 import { logFinal } from './final.js';
 import { logLoad } from './load.js';
 import { examineLog, LOG_FORMS, LOG_TRIAL } from './trial.js';

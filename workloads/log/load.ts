@@ -1,5 +1,4 @@
-import { gen, type Generator, type GeneratorContext, type Op, type Run } from '../../src/index.js';
-import { LOG_PARTITIONS } from '../../src/internal.js';
+import { gen, LOG_PARTITIONS, type Generator, type GeneratorContext, type Op, type Run } from '../../src/internal.js';
 import {
   abilitiesOf,
   after,

@@ -3,7 +3,7 @@ import { checkerOf } from '../../runner/registry/built-ins.js';
 import { judge } from '../../checkers/combine.js';
 import { promisesOf } from '../../checkers/model-table.js';
 import { exactNumber } from '../../src/history/exact-number.js';
-import { gen, History, withoutBigints, type CheckContext, type Op, type Run } from '../../src/index.js';
+import { gen, History, withoutBigints, type CheckContext, type Op, type Run } from '../../src/internal.js';
 import { logWorkload } from './index.js';
 
 type Bug = 'loses' | 'cuts-tail' | 'repeats' | 'reorders' | 'skips' | 'skips-for-group' | 'stalls' | 'drops-marker';

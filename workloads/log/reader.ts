@@ -1,6 +1,15 @@
 /** What the load and the final phase share: a client's place in a partition and in its group. */
-import { isNumber, wholeNumber, type Op, type OpDraft, type Run } from '../../src/index.js';
-import { COMPACTED, exactNumber, JOIN, LOG_PARTITIONS } from '../../src/internal.js';
+import {
+  COMPACTED,
+  exactNumber,
+  isNumber,
+  JOIN,
+  LOG_PARTITIONS,
+  wholeNumber,
+  type Op,
+  type OpDraft,
+  type Run,
+} from '../../src/internal.js';
 
 const GROUP = 'g1';
 

@@ -2,8 +2,15 @@
  * The mistakes in a client's `txn` that would otherwise be blamed on the broker. No member polls after it has aborted
  * and then commits, because some drivers do not go back by themselves. That is a finding, and left to the load.
  */
-import { isRecord, type Trial, type TrialCall } from '../../src/index.js';
-import { ABORT, JOIN, type LogStep, type Membership } from '../../src/internal.js';
+import {
+  ABORT,
+  isRecord,
+  JOIN,
+  type LogStep,
+  type Membership,
+  type Trial,
+  type TrialCall,
+} from '../../src/internal.js';
 import { A, B, C } from '../shared/trial.js';
 
 type Offset = number | bigint;

@@ -1,6 +1,5 @@
 /** The transactions of a log. Each client is a member of a group that reads all partitions. */
-import type { OpDraft } from '../../src/index.js';
-import { ABORT, JOIN, LOG_PARTITIONS, type LogStep, type Membership } from '../../src/internal.js';
+import { ABORT, JOIN, LOG_PARTITIONS, type LogStep, type Membership, type OpDraft } from '../../src/internal.js';
 
 export const MOST_STEPS = 4;
 /** A late commit shows in a transaction that then aborts, and a late abort in one that commits, so both are common. */

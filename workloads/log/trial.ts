@@ -1,6 +1,5 @@
 /** How a client file implements a log, and the mistakes in one that would otherwise be blamed on the broker. */
-import type { OperationForm, Trial, TrialCall, TrialStep } from '../../src/index.js';
-import { JOIN } from '../../src/internal.js';
+import { JOIN, type OperationForm, type Trial, type TrialCall, type TrialStep } from '../../src/internal.js';
 import { A, B, C } from '../shared/trial.js';
 import { examineTransactions } from './transaction-trial.js';
 

@@ -1,4 +1,4 @@
-import type { Workload } from '../../src/index.js';
+import type { Workload } from '../../src/internal.js';
 import { READS, transactions, transactionTrial, UPDATES } from '../shared/transactions.js';
 import { A, B, C } from '../shared/trial.js';
 

@@ -1,5 +1,4 @@
-import type { Workload } from '../../src/index.js';
-import type { ObjectPart } from '../../src/internal.js';
+import type { ObjectPart, Workload } from '../../src/internal.js';
 import { finalPhase } from '../shared/final-phase.js';
 import { A, B, C, calls, decides, readBack, unwritten, WRITE_FORM } from '../shared/trial.js';
 import { mixedLoad, STREAK } from './load.js';

@@ -1,5 +1,4 @@
 /** Mixes the loads of several parts, each on keys of its own. */
-import type { Generator, GeneratorContext, Next, Op, Run } from '../../src/index.js';
 import {
   ask,
   CONDITION_REFUSED,
@@ -9,7 +8,12 @@ import {
   withKey,
   withRest,
   writtenValue,
+  type Generator,
+  type GeneratorContext,
+  type Next,
   type ObjectPart,
+  type Op,
+  type Run,
 } from '../../src/internal.js';
 import { rotatingKeys } from '../shared/rotating-keys.js';
 import { keysOfPart, PARTS } from './parts.js';

@@ -1,6 +1,5 @@
 /** The load of each part of the object-store workloads. */
-import type { Op, OpDraft, Run } from '../../src/index.js';
-import { writtenValue, type ObjectPart } from '../../src/internal.js';
+import { writtenValue, type ObjectPart, type Op, type OpDraft, type Run } from '../../src/internal.js';
 import { writersOf, type RotatingKeys } from '../shared/rotating-keys.js';
 
 type Choice = Pick<OpDraft, 'f' | 'value'>;

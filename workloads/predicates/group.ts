@@ -1,6 +1,5 @@
 /** Draws the transactions of one group: a few rows in two buckets, of which each changes at most once. */
-import type { Random } from '../../src/index.js';
-import type { AccessPath, BucketRange, RangeStatement, RangeStep, RowStep } from '../../src/internal.js';
+import type { AccessPath, BucketRange, Random, RangeStatement, RangeStep, RowStep } from '../../src/internal.js';
 
 export type Transaction = readonly RangeStep[];
 

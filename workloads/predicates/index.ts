@@ -1,12 +1,13 @@
-import type { OpDraft, Workload } from '../../src/index.js';
 import {
   isQueryStep,
   onlySelects,
   RANGE_STATEMENTS,
   RANGE_TXN,
   rangeStepsOf,
+  type OpDraft,
   type RangeStatement,
   type TableRow,
+  type Workload,
 } from '../../src/internal.js';
 import { finalPhase } from '../shared/final-phase.js';
 import { withLongReaders } from '../shared/long-readers.js';

@@ -1,5 +1,14 @@
-import { Random, type Generator, type GeneratorContext, type Key, type Next, type Op } from '../../src/index.js';
-import { RANGE_TXN, rangeStepsOf, type RangeStatement } from '../../src/internal.js';
+import {
+  Random,
+  RANGE_TXN,
+  rangeStepsOf,
+  type Generator,
+  type GeneratorContext,
+  type Key,
+  type Next,
+  type Op,
+  type RangeStatement,
+} from '../../src/internal.js';
 import { drawGroup, isOpening, OPENING, type Transaction } from './group.js';
 
 /** How many groups are opened before their turn, so that the clients need not wait. */

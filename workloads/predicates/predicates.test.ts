@@ -1,7 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { checkerOf } from '../../runner/registry/built-ins.js';
-import { gen, History, type CheckResult, type Key, type Op, type Run } from '../../src/index.js';
-import { isQueryStep, RANGE_STATEMENTS, rangeStepsOf } from '../../src/internal.js';
+import {
+  gen,
+  History,
+  isQueryStep,
+  RANGE_STATEMENTS,
+  rangeStepsOf,
+  type CheckResult,
+  type Key,
+  type Op,
+  type Run,
+} from '../../src/internal.js';
 import { isOpening } from './group.js';
 import { predicatesWorkload as workload } from './index.js';
 import { answers, applied, type Table } from './testing/store.js';

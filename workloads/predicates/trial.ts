@@ -1,6 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
-import { canonical, type Trial, type TrialCall, type TrialStep } from '../../src/index.js';
-import { isQueryStep, RANGE_TXN, type QueryStep, type RangeStatement, type RangeStep } from '../../src/internal.js';
+import {
+  canonical,
+  isQueryStep,
+  RANGE_TXN,
+  type QueryStep,
+  type RangeStatement,
+  type RangeStep,
+  type Trial,
+  type TrialCall,
+  type TrialStep,
+} from '../../src/internal.js';
 
 const HINT =
   'Run the steps in order and commit them. For each select, return the rows of this key whose bucket is in the ' +

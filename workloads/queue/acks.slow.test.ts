@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { queue } from '../../checkers/queue/index.js';
-import { gen, History, type Op, type Run } from '../../src/index.js';
+import { gen, History, type Op, type Run } from '../../src/internal.js';
 import { queueWorkload } from './index.js';
 
 const THREADS = 6;

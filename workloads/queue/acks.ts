@@ -1,5 +1,5 @@
 /** The generators for clients that acknowledge by an operation of its own. */
-import { gen, type Generator, type Op, type Run } from '../../src/index.js';
+import { gen, type Generator, type Op, type Run } from '../../src/internal.js';
 import { finalValue } from '../shared/final-phase.js';
 import { backlogAfter, enqueueOrDequeue } from './mix.js';
 

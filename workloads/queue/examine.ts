@@ -1,5 +1,4 @@
-import type { Trial, TrialCall } from '../../src/index.js';
-import { formatDuration, unstretched } from '../../src/internal.js';
+import { formatDuration, unstretched, type Trial, type TrialCall } from '../../src/internal.js';
 import { A, B, C } from '../shared/trial.js';
 
 /** The final phase waits for one redelivery, and needs time for its other calls. */

@@ -1,4 +1,4 @@
-import { gen, type Generator, type Run, type Workload } from '../../src/index.js';
+import { gen, type Generator, type Run, type Workload } from '../../src/internal.js';
 import { probeUntilOk, perClient } from '../shared/final-phase.js';
 import { A, B, WRITE_FORM } from '../shared/trial.js';
 import { drainAfterLeases, withAcks } from './acks.js';

@@ -1,5 +1,5 @@
 /** Chooses between `enqueue` and `dequeue`. */
-import type { gen, Op } from '../../src/index.js';
+import type { gen, Op } from '../../src/internal.js';
 
 /** More than half, so that faults hit a queue that holds elements. */
 const ENQUEUE_SHARE = 2 / 3;

@@ -1,5 +1,4 @@
-import type { Workload } from '../../src/index.js';
-import { DELETE_KEY, READ_REPLICA } from '../../src/internal.js';
+import { DELETE_KEY, READ_REPLICA, type Workload } from '../../src/internal.js';
 import { DELETE_FORM, DELETE_OPERATION, deleteTrial, withDeletes } from '../shared/deletes.js';
 import { finalPhase } from '../shared/final-phase.js';
 import { REPLICA_OPERATION, replicaForm, replicaTrial } from '../shared/replicas.js';

@@ -9,7 +9,7 @@ import {
   type StoreOptions,
 } from '../../checkers/isolation/testing/store-options.js';
 import { CONTEXT } from '../../checkers/testing/script.js';
-import { gen, History, Random, type CheckResult, type Op, type Run, type Workload } from '../../src/index.js';
+import { gen, History, Random, type CheckResult, type Op, type Run, type Workload } from '../../src/internal.js';
 import { listAppendWorkload } from '../list-append/index.js';
 import { multiRegisterWorkload } from '../multi-register/index.js';
 

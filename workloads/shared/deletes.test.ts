@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import { gen, type Op, type Run } from '../../src/index.js';
-import { DELETE_KEY, isDoomed } from '../../src/internal.js';
+import { DELETE_KEY, gen, isDoomed, type Op, type Run } from '../../src/internal.js';
 import { withDeletes } from './deletes.js';
 
 /** The invocations on doomed keys in 40 s, at 100 operations a second. */

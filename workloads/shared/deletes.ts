@@ -1,7 +1,14 @@
 /** Mixes the operations on doomed keys into a load: see src/history/deletes.ts. */
 import {
+  ask,
   changesData,
+  DELETE_KEY,
+  doomedKey,
+  FIRST_DOOMED_VALUE,
+  isDoomed,
   NS_PER_MS,
+  tell,
+  withRest,
   type Generator,
   type GeneratorContext,
   type Key,
@@ -11,8 +18,7 @@ import {
   type OperationForm,
   type Run,
   type TrialStep,
-} from '../../src/index.js';
-import { ask, DELETE_KEY, doomedKey, FIRST_DOOMED_VALUE, isDoomed, tell, withRest } from '../../src/internal.js';
+} from '../../src/internal.js';
 
 export const DELETE_OPERATION = { [DELETE_KEY]: 'null -> anything; afterward, the key reads as if never written' };
 export const DELETE_FORM: Readonly<Record<string, OperationForm>> = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { gen, type Run } from '../../src/index.js';
+import { gen, type Run } from '../../src/internal.js';
 import { finalPhase } from './final-phase.js';
 
 const RUN = { concurrency: 3, cluster: { nodes: [{}, {}, {}] } } as unknown as Run;

@@ -1,5 +1,15 @@
-import { clientNodes, gen, type Generator, type Key, type OpDraft, type Run } from '../../src/index.js';
-import { EVENTUAL, isDoomed, numbered, withKey } from '../../src/internal.js';
+import {
+  clientNodes,
+  EVENTUAL,
+  gen,
+  isDoomed,
+  numbered,
+  withKey,
+  type Generator,
+  type Key,
+  type OpDraft,
+  type Run,
+} from '../../src/internal.js';
 
 /**
  * After this many failures, a client pauses between retries. Otherwise it would send thousands of useless requests to a

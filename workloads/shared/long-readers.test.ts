@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { changesData, gen, isLongReader, type Op, type Run } from '../../src/index.js';
-import { stepsOf } from '../../src/internal.js';
+import { changesData, gen, isLongReader, stepsOf, type Op, type Run } from '../../src/internal.js';
 import { listAppendWorkload } from '../list-append/index.js';
 
 const NODES = 3;

@@ -1,15 +1,17 @@
 /** Long readers wait for seconds within a transaction, so they need versions that the system may have cleaned up. */
 import {
+  ask,
   clientNodes,
   NS_PER_MS,
+  tell,
+  withRest,
   type Generator,
   type GeneratorContext,
   type Next,
   type Op,
   type OpDraft,
   type Run,
-} from '../../src/index.js';
-import { ask, tell, withRest } from '../../src/internal.js';
+} from '../../src/internal.js';
 
 type Bounds = readonly [leastMs: number, mostMs: number];
 

@@ -1,6 +1,5 @@
 /** What a workload declares so that its runs compare the nodes' own copies: see src/history/replicas.ts. */
-import type { OperationForm, TrialStep } from '../../src/index.js';
-import { READ_REPLICA } from '../../src/internal.js';
+import { READ_REPLICA, type OperationForm, type TrialStep } from '../../src/internal.js';
 
 export const REPLICA_OPERATION = { [READ_REPLICA]: "null -> like read, but from the node's own copy, which may lag" };
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { gen, type Run } from '../../src/index.js';
+import { gen, type Run } from '../../src/internal.js';
 import { widened } from '../../src/generator/context.js';
 import { registerWorkload } from '../register/index.js';
 import { readsAndChanges, rotatingKeys } from './rotating-keys.js';

@@ -1,6 +1,8 @@
 import {
   changesData,
   clientNodes,
+  EVENTUAL,
+  withThread,
   type Disruptions,
   type Generator,
   type GeneratorContext,
@@ -10,8 +12,7 @@ import {
   type OpDraft,
   type Run,
   type ThreadPredicate,
-} from '../../src/index.js';
-import { EVENTUAL, withThread } from '../../src/internal.js';
+} from '../../src/internal.js';
 
 /**
  * A load on a rotating window of keys. Only a few keys are in use at a time, so that clients compete for them. Each key

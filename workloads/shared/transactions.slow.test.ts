@@ -2,8 +2,16 @@ import { describe, expect, it } from 'vitest';
 import { checkerOf } from '../../runner/registry/built-ins.js';
 import { cut, nemesis } from '../../checkers/testing/run-events.js';
 import { CONTEXT, history } from '../../checkers/testing/script.js';
-import { changesData, gen, History, type CheckResult, type Op, type Run, type Workload } from '../../src/index.js';
-import { stepsOf } from '../../src/internal.js';
+import {
+  changesData,
+  gen,
+  History,
+  stepsOf,
+  type CheckResult,
+  type Op,
+  type Run,
+  type Workload,
+} from '../../src/internal.js';
 import { listAppendWorkload } from '../list-append/index.js';
 import { multiRegisterWorkload } from '../multi-register/index.js';
 

@@ -1,5 +1,4 @@
-import type { OpDraft, Run, TrialStep, Workload } from '../../src/index.js';
-import { stepsOf } from '../../src/internal.js';
+import { stepsOf, type OpDraft, type Run, type TrialStep, type Workload } from '../../src/internal.js';
 import { finalPhase } from './final-phase.js';
 import { withLongReaders } from './long-readers.js';
 import { rotatingKeys } from './rotating-keys.js';

@@ -1,4 +1,4 @@
-import type { OperationForm, TrialStep } from '../../src/index.js';
+import type { OperationForm, TrialStep } from '../../src/internal.js';
 
 // Workloads also write large and negative numbers. These are not sorted, either as numbers or as text.
 export const A = 7;

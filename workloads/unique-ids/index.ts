@@ -1,4 +1,4 @@
-import type { Workload } from '../../src/index.js';
+import type { Workload } from '../../src/internal.js';
 import { finalPhase } from '../shared/final-phase.js';
 import { rotatingKeys } from '../shared/rotating-keys.js';
 

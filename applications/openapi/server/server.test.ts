@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { REMOTE_NODES } from '../../../src/control/ownership.js';
 import type { Cluster, Node } from '../../../src/control/cluster.js';
 import { NS_PER_S, realClock } from '../../../src/time/clock.js';
 import { type Intercept, startNotes } from '../../../tests/notes-api.js';
@@ -9,7 +10,7 @@ import { Server } from './server.js';
 async function connect(intercept?: Intercept, settings: Settings = {}) {
   const { port, requests } = await startNotes(intercept);
   const node = { name: 'n1', index: 0, endpoint: () => ({ host: '127.0.0.1', port }) } as unknown as Node;
-  const cluster = { provider: 'at', nodes: [node] } as unknown as Cluster;
+  const cluster = { provider: 'at', ownership: REMOTE_NODES, nodes: [node] } as unknown as Cluster;
   let nowNs = 0;
   const clock = Object.assign(realClock(), { now: () => nowNs });
   const server = new Server(node, { cluster, clock, settings, signal: new AbortController().signal });

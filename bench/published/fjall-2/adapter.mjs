@@ -10,9 +10,9 @@ export const valueBytes = 1_000_000;
 // The server answers a write only after its commit has been synced.
 export const survivesPower = true;
 export const unbearable = {
-  'disk bit-flip': 'fjall does not promise to detect damaged files',
-  'disk truncate': 'fjall does not promise to detect damaged files',
-  'disk lost-directory': 'an embedded store has no other copy',
+  'disk/bit-flip': 'fjall does not promise to detect damaged files',
+  'disk/truncate': 'fjall does not promise to detect damaged files',
+  'disk/lost-directory': 'an embedded store has no other copy',
 };
 // Each of the two partitions flushes its memtable after about 100 writes.
 export const compactsAfter = 200;

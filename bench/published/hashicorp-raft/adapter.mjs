@@ -18,9 +18,9 @@ export const survivesPower = true;
 export const compactsAfter = 100;
 // Neither Raft nor BoltDB claims to detect damage to the log, or the loss of it.
 export const unbearable = {
-  'disk bit-flip': 'the log has no checksums',
-  'disk truncate': 'the log has no checksums',
-  'disk lost-directory': 'a voter must keep its log and its vote',
+  'disk/bit-flip': 'the log has no checksums',
+  'disk/truncate': 'the log has no checksums',
+  'disk/lost-directory': 'a voter must keep its log and its vote',
 };
 
 const address = ({ host, port }) => `${host}:${port}`;

@@ -17,8 +17,8 @@ export const survivesPower = true;
 // This covers the 100 entries between snapshots, the 20 preserved entries and one segment.
 export const compactsAfter = 200;
 export const unbearable = {
-  'disk lost-directory': 'Ratis formats an empty folder, and rejoins under its old name',
-  'disk truncate': 'Ratis takes a shortened log for an unfinished write',
+  'disk/lost-directory': 'Ratis formats an empty folder, and rejoins under its old name',
+  'disk/truncate': 'Ratis takes a shortened log for an unfinished write',
 };
 
 const address = ({ host, port }) => `${host}:${port}`;

@@ -10,9 +10,9 @@ export const valueBytes = 1_000_000;
 // The server answers a write only after its commit has been synced.
 export const survivesPower = true;
 export const unbearable = {
-  'disk bit-flip': 'redb trusts a file that was closed cleanly',
-  'disk truncate': 'redb trusts a file that was closed cleanly',
-  'disk lost-directory': 'an embedded store has no other copy',
+  'disk/bit-flip': 'redb trusts a file that was closed cleanly',
+  'disk/truncate': 'redb trusts a file that was closed cleanly',
+  'disk/lost-directory': 'an embedded store has no other copy',
 };
 
 export function start(node) {

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import type { Op } from '../../../src/index.js';
+import type { Op } from '../../../src/internal.js';
 
 /** The ways in which the machine differs from a single copy of the data. */
 export interface Weakness {

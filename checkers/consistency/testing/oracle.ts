@@ -1,4 +1,4 @@
-import { canonical, type Operation } from '../../../src/index.js';
+import { canonical, type Operation } from '../../../src/internal.js';
 import type { Guarantee, Level } from '../levels.js';
 
 /** Applies the definitions by brute force, for up to a dozen operations. Shares no code with the checkers. */

@@ -1,5 +1,5 @@
 /** Holds the checkers to brokers that keep a promise, and use every freedom that it leaves them. */
-import { Random } from '../../../src/index.js';
+import { Random } from '../../../src/internal.js';
 import { judged, logSample, queueSample, textOf, transactionSample, type Sample } from './samples.js';
 
 const DELIVERIES = ['exactly-once', 'at-least-once', 'at-most-once'] as const;

@@ -1,5 +1,5 @@
 /** Fixed histories of runs in which a broker mishandles a message while n1 is killed. */
-import { History, NS_PER_MS, type Op } from '../../../src/index.js';
+import { History, NS_PER_MS, type Op } from '../../../src/internal.js';
 
 /** A call that succeeds: process, node, name, argument and result. */
 export type Call = readonly [process: number, node: string, f: string, value: unknown, result?: unknown];

@@ -1,5 +1,5 @@
 /** Histories of the simulated brokers, and their verdicts. */
-import { History, Random, type CheckResult, type Op } from '../../../src/index.js';
+import { History, Random, type CheckResult, type Op } from '../../../src/internal.js';
 import { checkerOf } from '../../index.js';
 import { CONTEXT } from '../../testing/script.js';
 import { logBroker, type LogBug, type LogOptions } from './log-broker.js';

@@ -1,5 +1,5 @@
 /** Runs clients against a simulated broker, and records what they see. */
-import { Random, type Key, type Op, type OpType } from '../../../src/index.js';
+import { Random, type Key, type Op, type OpType } from '../../../src/internal.js';
 
 /** An operation that a client asks for. */
 export interface Call {

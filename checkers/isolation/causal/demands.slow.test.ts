@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random } from '../../../src/index.js';
+import { Random } from '../../../src/internal.js';
 import { BOTH_TIERS, cases } from '../../../tests/long-runs.js';
 import { chainsOf } from '../chains.js';
 import { Graph } from '../graph.js';

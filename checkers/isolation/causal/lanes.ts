@@ -1,4 +1,4 @@
-import { OUTCOME } from '../../../src/index.js';
+import { OUTCOME } from '../../../src/internal.js';
 import type { Observed } from '../observed.js';
 import { nones } from '../steps.js';
 

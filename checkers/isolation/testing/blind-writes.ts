@@ -1,5 +1,5 @@
 /** Histories of registers whose writes are mostly blind, so that no read shows their order. */
-import { Random, type Op } from '../../../src/index.js';
+import { Random, type Op } from '../../../src/internal.js';
 import { invocationOf, opOf, type Sample, type Step } from './steps.js';
 
 export interface BlindOptions {

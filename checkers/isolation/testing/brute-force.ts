@@ -5,7 +5,7 @@
  * Gotsman (2015), a level says which earlier commits a transaction must see, and it holds if in some order no
  * transaction misses one of those. Sets of transactions are bit masks of their rows.
  */
-import type { Verdict } from '../../../src/index.js';
+import type { Verdict } from '../../../src/internal.js';
 import { ISOLATION_LEVELS, type IsolationLevel } from '../levels.js';
 import { isWrite, startsWith, txnsOf, valuesOf, writesTo, type Name, type Sample, type Txn } from './steps.js';
 

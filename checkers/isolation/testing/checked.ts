@@ -1,6 +1,5 @@
 /** Runs the checker for tests, and holds every answer against the references. */
-import { History, tableOf } from '../../../src/index.js';
-import { transactionsOf, type Transactions } from '../../../src/internal.js';
+import { History, tableOf, transactionsOf, type Transactions } from '../../../src/internal.js';
 import { budgetOf } from '../../shared/budget.js';
 import { decideIsolation } from '../decide.js';
 import type { Decision } from '../decision.js';

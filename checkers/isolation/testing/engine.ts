@@ -1,5 +1,5 @@
 /** The database behind `storeHistory`: versions, snapshots, locks, and the bugs in them. */
-import type { Random } from '../../../src/index.js';
+import type { Random } from '../../../src/internal.js';
 import { isWrite, type Step } from './steps.js';
 import type { StoreBug, StoreSettings } from './store-options.js';
 

@@ -5,7 +5,7 @@
  * is each literal of a clause. A literal can avoid one of its two orders only if its variable makes it true, and the
  * three orders that a clause's literals want to avoid form a cycle.
  */
-import type { Random } from '../../../src/index.js';
+import type { Random } from '../../../src/internal.js';
 import { sampleFrom, type Sample } from './steps.js';
 
 export interface Formula extends Sample {

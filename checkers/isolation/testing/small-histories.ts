@@ -4,7 +4,7 @@
  * Most combinations of verdicts are too rare to be drawn. So the histories are kept by their combination, and most
  * new ones are small changes to a history of a combination that is picked evenly.
  */
-import { Random } from '../../../src/index.js';
+import { Random } from '../../../src/internal.js';
 import { ISOLATION_LEVELS } from '../levels.js';
 import { bruteForce, type Verdicts } from './brute-force.js';
 import { invocationOf, type Event, type Sample, type Step } from './steps.js';

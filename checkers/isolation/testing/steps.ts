@@ -1,5 +1,5 @@
 /** Transactions as plain objects. The references use these, so that they share no code with the checker. */
-import type { Op } from '../../../src/index.js';
+import type { Op } from '../../../src/internal.js';
 
 export type Name = string | number;
 

@@ -1,5 +1,5 @@
 /** A simulated transactional store with its clients. The same options always give the same history. */
-import { Random, type Op } from '../../../src/index.js';
+import { Random, type Op } from '../../../src/internal.js';
 import { Engine, type Running, type Session } from './engine.js';
 import { invocationOf, opOf, type Step } from './steps.js';
 import { settingsOf, STORE_BUGS, type StoreOptions, type StoreSettings } from './store-options.js';

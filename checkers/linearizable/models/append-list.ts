@@ -1,4 +1,4 @@
-import { canonical } from '../../../src/index.js';
+import { canonical } from '../../../src/internal.js';
 import type { Model } from '../model.js';
 import { singleListQuick } from '../quick/single-list.js';
 

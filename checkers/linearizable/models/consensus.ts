@@ -1,4 +1,4 @@
-import { canonical } from '../../../src/index.js';
+import { canonical } from '../../../src/internal.js';
 import type { Model } from '../model.js';
 import { showValue } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';

@@ -1,4 +1,4 @@
-import { isNumber, wholeNumber } from '../../../src/index.js';
+import { isNumber, wholeNumber } from '../../../src/internal.js';
 import type { Model } from '../model.js';
 import { counterQuick, DIGITS } from '../quick/counter.js';
 

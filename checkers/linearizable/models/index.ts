@@ -1,4 +1,4 @@
-import { FaultlineError } from '../../../src/index.js';
+import { FaultlineError } from '../../../src/internal.js';
 import type { AnyModel, Model } from '../model.js';
 import { appendList } from './append-list.js';
 import { appendString, kv } from './append-string.js';

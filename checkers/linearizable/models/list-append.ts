@@ -1,4 +1,4 @@
-import { canonical } from '../../../src/index.js';
+import { canonical } from '../../../src/internal.js';
 import type { Model, ModelOp } from '../model.js';
 import { beginsWith, child, elements, emptyList, holds, type ListNode } from './append-list.js';
 import { shortcutsOf } from '../quick/transactions.js';

@@ -1,4 +1,4 @@
-import { canonical } from '../../../src/index.js';
+import { canonical } from '../../../src/internal.js';
 import type { Model } from '../model.js';
 import { shortcutsOf } from '../quick/transactions.js';
 import { answersWhatWasAsked, isRead, microOpsOf, type MicroOp } from '../micro-ops.js';

@@ -1,4 +1,4 @@
-import { canonical, isNumber, wholeNumber } from '../../../src/index.js';
+import { canonical, isNumber, wholeNumber } from '../../../src/internal.js';
 import { onOwners } from '../bearing.js';
 import type { Model, ModelOp } from '../model.js';
 import { fencedQuick } from '../quick/fenced.js';

@@ -1,4 +1,4 @@
-import { canonical, parseJson } from '../../../src/index.js';
+import { canonical, parseJson } from '../../../src/internal.js';
 import { onElements } from '../bearing.js';
 import type { Model } from '../model.js';
 import { leastFirst } from '../quick/disciplines.js';

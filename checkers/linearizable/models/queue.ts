@@ -1,4 +1,4 @@
-import { canonical } from '../../../src/index.js';
+import { canonical } from '../../../src/internal.js';
 import { onElements } from '../bearing.js';
 import type { Model, ModelOp } from '../model.js';
 import { firstInFirstOut, leastFirst } from '../quick/disciplines.js';

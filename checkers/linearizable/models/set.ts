@@ -1,4 +1,4 @@
-import { canonical } from '../../../src/index.js';
+import { canonical } from '../../../src/internal.js';
 import { onMembers } from '../bearing.js';
 import type { Model, ModelOp } from '../model.js';
 import { eachElement } from '../quick/each-element.js';

@@ -1,5 +1,4 @@
-import { isNumber } from '../../../src/index.js';
-import { plural } from '../../../src/internal.js';
+import { isNumber, plural } from '../../../src/internal.js';
 import { PENDING, type ObjectHistory, type Quick, type BuiltInViolation } from '../object-history.js';
 import { fillSlots, goesBack, type CounterEvents } from './counter-slots.js';
 import { about, argumentId, invalidIfAny, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';

@@ -1,4 +1,4 @@
-import { canonical } from '../../../src/index.js';
+import { canonical } from '../../../src/internal.js';
 import type { Budget } from '../../shared/budget.js';
 import { decide } from '../decide.js';
 import { Kinds } from '../kinds.js';

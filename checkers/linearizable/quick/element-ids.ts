@@ -1,4 +1,4 @@
-import type { ValueTable } from '../../../src/index.js';
+import type { ValueTable } from '../../../src/internal.js';
 import type { ObjectHistory } from '../object-history.js';
 
 /** The dense table is used if it needs at most `times` × operations + `plus` entries. */

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Op } from '../../../src/index.js';
+import type { Op } from '../../../src/internal.js';
 import { operationsOf } from '../../testing/arbitrary.js';
 import { bruteObject } from '../../testing/brute-force.js';
 import { longRun, type Service } from '../../testing/long-run.js';

@@ -1,4 +1,4 @@
-import { isNumber, wholeNumber } from '../../../src/index.js';
+import { isNumber, wholeNumber } from '../../../src/internal.js';
 import type { Brief } from '../../shared/brief.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { about, againstTime, argumentId, invalid, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { tableOf } from '../../../src/index.js';
+import { tableOf } from '../../../src/internal.js';
 import { operationsOf } from '../../testing/arbitrary.js';
 import { bruteObject } from '../../testing/brute-force.js';
 import { queueMachine, wildHistoryOf } from '../../testing/machines.js';

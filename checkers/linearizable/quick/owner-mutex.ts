@@ -1,5 +1,4 @@
-import { OUTCOME, type Op, type Operation } from '../../../src/index.js';
-import { showTime } from '../../../src/internal.js';
+import { OUTCOME, showTime, type Op, type Operation } from '../../../src/internal.js';
 import { showProcess, showValue } from '../../shared/words.js';
 import { operationOf, PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { about, argumentId, invalid, nameOf, NONE, notApplicable } from './shared.js';

@@ -1,4 +1,4 @@
-import { isNumber, valueOf, wholeNumber } from '../../../src/index.js';
+import { isNumber, valueOf, wholeNumber } from '../../../src/internal.js';
 import { countBelow } from '../../shared/sorted.js';
 import { listOf } from '../../shared/words.js';
 import type { ObjectHistory, Quick } from '../object-history.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { TableBuilder } from '../../../src/index.js';
+import { TableBuilder } from '../../../src/internal.js';
 import { budgetOf } from '../../shared/budget.js';
 import { longRun, type Service } from '../../testing/long-run.js';
 import { modelOf } from '../models/index.js';

@@ -1,6 +1,12 @@
 /** Transactions are linearizable if they are strictly serializable, so the isolation checker decides most histories. */
-import { OUTCOME, ValueTable, type AnomalyEdge, type OpTable } from '../../../src/index.js';
-import { transactionsOf, type Transactions } from '../../../src/internal.js';
+import {
+  OUTCOME,
+  transactionsOf,
+  ValueTable,
+  type AnomalyEdge,
+  type OpTable,
+  type Transactions,
+} from '../../../src/internal.js';
 import { decideIsolation } from '../../isolation/decide.js';
 import type { Decision, Dependency, Violation } from '../../isolation/decision.js';
 import { reasonOf } from '../../isolation/explain-edge.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, type Anomaly, type AnomalyLogCell, type AnomalyPartition } from '../../../src/index.js';
+import { History, type Anomaly, type AnomalyLogCell, type AnomalyPartition } from '../../../src/internal.js';
 import { historyOf, KILL, records, type Call } from '../../delivery/testing/mishaps.js';
 import { CONTEXT, script } from '../../testing/script.js';
 import { log } from '../index.js';

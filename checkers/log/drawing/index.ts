@@ -2,13 +2,14 @@
 import {
   canonical,
   OUTCOME,
+  shorten,
+  stepKey,
   type Anomaly,
   type AnomalyLog,
   type AnomalyLogCell,
   type AnomalyLogRow,
   type AnomalyPartition,
-} from '../../../src/index.js';
-import { shorten, stepKey } from '../../../src/internal.js';
+} from '../../../src/internal.js';
 import { NONE, type Ledger } from '../ledger.js';
 import type { Replay } from '../replay.js';
 import type { MarkedFinding } from './marks.js';

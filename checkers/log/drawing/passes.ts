@@ -1,5 +1,5 @@
 /** Joins the cells of a window into the rows of its drawing, and chooses the rows to show. */
-import { answeredBy, OUTCOME } from '../../../src/index.js';
+import { answeredBy, OUTCOME } from '../../../src/internal.js';
 import { clockOf } from '../../delivery/scene.js';
 import { countBelow } from '../../shared/sorted.js';
 import { NONE, type Ledger } from '../ledger.js';

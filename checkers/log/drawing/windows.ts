@@ -1,5 +1,5 @@
 /** Gathers what the operations sent and read at a few places of a log, in one pass for all drawings. */
-import { OUTCOME } from '../../../src/index.js';
+import { OUTCOME } from '../../../src/internal.js';
 import { NONE, type Ledger, type Partition } from '../ledger.js';
 import type { Replay } from '../replay.js';
 import { forEachPolled, forEachSent } from '../walk.js';

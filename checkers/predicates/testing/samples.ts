@@ -1,5 +1,5 @@
 /** Random small histories with range queries. Each transaction sees a random choice of the others. */
-import { History, Random, tableOf, type Op, type OpTable } from '../../../src/index.js';
+import { History, Random, tableOf, type Op, type OpTable } from '../../../src/internal.js';
 
 export type Pair = readonly [id: number, bucket: number];
 export type Range = readonly [from: number, to: number];

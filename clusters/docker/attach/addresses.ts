@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import type Docker from 'dockerode';
-import type { Endpoint } from '../../../src/index.js';
+import type { Endpoint } from '../../../src/internal.js';
 import { allOf, Turns } from '../../shared/async.js';
 import type { Forward } from '../../shared/tunnel/forward.js';
 import { withDeadline } from '../deadline.js';

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { DatabaseHints, Deployment } from '../../../src/index.js';
+import type { DatabaseHints, Deployment } from '../../../src/internal.js';
 import { withHints } from '../../shared/choose/candidate.js';
 import { explainServices } from '../../shared/choose/explain.js';
 import type { ServiceFacts, StorageFacts } from '../../shared/choose/facts.js';

@@ -1,5 +1,4 @@
-import { defineCluster, realClock } from '../../../src/index.js';
-import { BORROWED_NODES, instanceOf } from '../../../src/internal.js';
+import { BORROWED_NODES, defineCluster, instanceOf, realClock } from '../../../src/internal.js';
 import { examineDocker } from '../examine.js';
 import { findImage } from '../image/ensure.js';
 import { ON_ENGINE } from '../index.js';

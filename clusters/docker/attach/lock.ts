@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { z } from 'zod';
-import type { ProvisionRequest } from '../../../src/index.js';
+import type { ProvisionRequest } from '../../../src/internal.js';
 import { parseMessage } from '../../shared/helpers/requests.js';
 import { needsLinks } from '../../shared/links/means.js';
 import { removeContainer, statusOf, withDeadline } from '../deadline.js';
@@ -19,8 +19,8 @@ const stateSchema = z.object({
   /** Whether the run may leave rules, and clock offsets. */
   links: z.boolean(),
   clocks: z.boolean(),
-  /** Whether the run may tell a node to stop. The locks of older versions do not say. */
-  stops: z.boolean().default(true),
+  /** Whether the run may tell a node to stop. */
+  stops: z.boolean(),
   /** All of these were running and healthy. */
   nodes: z.array(
     z.object({

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../src/index.js';
+import type { Clock } from '../../../src/internal.js';
 import { allOf, Turns } from '../../shared/async.js';
 import { packetTrialSchema, type LinkSetup, type Peer } from '../../shared/helpers/agent-requests.js';
 import type { LinkMeans } from '../../shared/links/means.js';

@@ -1,4 +1,4 @@
-import type { Instance } from '../../../src/index.js';
+import type { Instance } from '../../../src/internal.js';
 import type { Candidate } from '../../shared/choose/candidate.js';
 import type { NodeService } from '../../shared/choose/nodes.js';
 import type { Inspected } from '../inspect.js';

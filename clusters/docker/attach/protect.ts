@@ -1,8 +1,14 @@
 import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
-import { FaultlineError, waitUntil, type ClusterContext, type ProvisionRequest } from '../../../src/index.js';
-import { spawn, withTimeoutFactor } from '../../../src/internal.js';
+import {
+  FaultlineError,
+  spawn,
+  waitUntil,
+  withTimeoutFactor,
+  type ClusterContext,
+  type ProvisionRequest,
+} from '../../../src/internal.js';
 import { allOf } from '../../shared/async.js';
 import { bundleFolder } from '../../shared/programs/bundle-files.js';
 import { inspect, startMsOf, upSince } from '../inspect.js';

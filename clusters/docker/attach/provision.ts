@@ -7,7 +7,7 @@ import {
   type Deployment,
   type ProvisionRequest,
   type Support,
-} from '../../../src/index.js';
+} from '../../../src/internal.js';
 import { allOf, Turns } from '../../shared/async.js';
 import { needsLinks } from '../../shared/links/means.js';
 import { ContainerNode } from '../container-node.js';

@@ -163,7 +163,15 @@ test.each<[string, Changes, boolean, unknown]>([
 
 describe('leaves out', () => {
   const ENDING = ['kill', 'terminate', 'out-of-memory', 'slow-disk'];
-  const LINKS = ['links', 'link-delay', 'link-bandwidth', 'link-loss', 'link-duplicate', 'link-reorder'];
+  const LINKS = [
+    'links',
+    'link-delay',
+    'link-bandwidth',
+    'link-loss',
+    'link-duplicate',
+    'link-reorder',
+    'client-links',
+  ];
 
   test.each<[string, Changes, string[], Inspected?]>([
     ['nothing more for scratch folders', { HostConfig: { Tmpfs: { '/tmp': '', '/var/run/db': '' } } }, [], sidecar()],

@@ -5,7 +5,7 @@ import {
   type ClusterParts,
   type NodeSignal,
   type Support,
-} from '../../../src/index.js';
+} from '../../../src/internal.js';
 import { ENDING, whyNotStopped } from '../../shared/choose/tmpfs.js';
 import { needsLinks } from '../../shared/links/means.js';
 import { describeAddress, hostOf, type EngineAddress } from '../engine/address.js';

@@ -4,7 +4,16 @@ import { timeoutHint } from '../../../src/internal.js';
 import { ENGINE_MS } from '../deadline.js';
 import { restoreRun } from './restore.js';
 
-const STATE = { project: 'shop', runId: 'x', controller: '', folder: '/', links: false, clocks: false, nodes: [] };
+const STATE = {
+  project: 'shop',
+  runId: 'x',
+  controller: '',
+  folder: '/',
+  links: false,
+  clocks: false,
+  stops: false,
+  nodes: [],
+};
 const LOCK = { Id: 'c1', Names: ['/faultline-attached-shop'], Labels: { 'faultline.attached': JSON.stringify(STATE) } };
 
 /** An engine that holds nothing but the lock of run x. */

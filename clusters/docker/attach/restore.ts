@@ -1,7 +1,13 @@
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf, realClock, type CleanOptions, type Leftover } from '../../../src/index.js';
-import { hintOf } from '../../../src/internal.js';
+import {
+  FaultlineError,
+  hintOf,
+  messageOf,
+  realClock,
+  type CleanOptions,
+  type Leftover,
+} from '../../../src/internal.js';
 import { allOf } from '../../shared/async.js';
 import { removalCommand } from '../../shared/links/removal.js';
 import { sweepRun } from '../clean.js';

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { FaultlineError } from '../../../src/index.js';
+import type { FaultlineError } from '../../../src/internal.js';
 import { AGENT_REQUESTS } from '../../shared/helpers/agent-requests.js';
 import { connectHelper } from '../../shared/helpers/helper-client.js';
 import type { VisitingAgent } from '../../shared/links/visited-net.js';

@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { FaultlineError, messageOf, realClock } from '../../../src/index.js';
+import { FaultlineError, messageOf, realClock } from '../../../src/internal.js';
 import { seenClocks } from '../../shared/clocks/seen-clocks.js';
 import { ProcessClocks } from '../../shared/clocks/vdso/process-clocks.js';
 import { readOrEmpty } from '../../shared/fallback.js';

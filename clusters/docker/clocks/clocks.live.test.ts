@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { wallClock, waitUntil, realClock, type Node } from '../../../src/index.js';
+import { realClock, waitUntil, wallClock, type Node } from '../../../src/internal.js';
 import { connectEngine } from '../engine/connect.js';
 import { engineObstacle, provisioned, type Provisioned } from '../testing/engine.js';
 

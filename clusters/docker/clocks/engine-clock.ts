@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type Docker from 'dockerode';
-import type { Clock } from '../../../src/index.js';
+import type { Clock } from '../../../src/internal.js';
 import { removeContainer, withDeadline } from '../deadline.js';
 import { helperIdentity } from '../labels.js';
 import { ATTACHED, startAttached } from '../program/exec.js';

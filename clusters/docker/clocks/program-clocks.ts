@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { FaultlineError, type Clock } from '../../../src/index.js';
+import { FaultlineError, type Clock } from '../../../src/internal.js';
 import { connectHelper, type HelperClient } from '../../shared/helpers/helper-client.js';
 import { removeContainer, withDeadline } from '../deadline.js';
 import type { AgentClient } from '../../shared/helpers/agent-requests.js';

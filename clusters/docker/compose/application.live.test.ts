@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { databaseHints } from '../../../runner/registry/built-ins.js';
-import { Random, realClock, type Deployment, type Node } from '../../../src/index.js';
+import { Random, realClock, type Deployment, type Node } from '../../../src/internal.js';
 import { connectEngine } from '../engine/connect.js';
 import { ensureImage } from '../image/ensure.js';
 import { composeImages, composeObstacle } from '../testing/compose-images.js';

@@ -9,8 +9,7 @@
  *
  * `layout` starts nothing: targets/resolve.ts plans a run from it. `provision` goes through all four steps.
  */
-import { defineCluster, type ClusterProvider, type HostReport } from '../../../src/index.js';
-import { OWN_NODES } from '../../../src/internal.js';
+import { defineCluster, OWN_NODES, type ClusterProvider, type HostReport } from '../../../src/internal.js';
 import { allOf } from '../../shared/async.js';
 import { examineDocker } from '../examine.js';
 import { ON_ENGINE } from '../index.js';

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { sparedFaults, sparedKinds } from '../../../targets/spared.js';
 import { nemeses } from '../../../runner/registry/built-ins.js';
 import { clusterNeeds } from '../../../runner/run/record/provision.js';
-import { Random, realClock, type Node } from '../../../src/index.js';
+import { Random, realClock, type Node } from '../../../src/internal.js';
 import { connectEngine } from '../engine/connect.js';
 import { ensureImage } from '../image/ensure.js';
 import { LABEL } from '../labels.js';

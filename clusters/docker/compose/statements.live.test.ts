@@ -12,7 +12,7 @@ import {
   type Node,
   type Statement,
   type StatementGate,
-} from '../../../src/index.js';
+} from '../../../src/internal.js';
 import { composeObstacle } from '../testing/compose-images.js';
 import { imageVariables } from '../testing/stand-in.js';
 import { standIn as node } from '../testing/stand-ins/node.js';

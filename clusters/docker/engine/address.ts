@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FaultlineError, messageOf } from '../../../src/index.js';
+import { FaultlineError, messageOf } from '../../../src/internal.js';
 import { configFolder, currentContext, defaultSocket, type Context, type Environment } from './context.js';
 
 export type { Environment };

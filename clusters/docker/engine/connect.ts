@@ -1,7 +1,6 @@
 import { hostname, release } from 'node:os';
 import type Docker from 'dockerode';
-import { FaultlineError, heeding } from '../../../src/index.js';
-import { stretched } from '../../../src/internal.js';
+import { FaultlineError, heeding, stretched } from '../../../src/internal.js';
 import { reasonOf, statusOf } from '../deadline.js';
 import { describeAddress, engineAddress, hostOf, type EngineAddress, type Environment } from './address.js';
 import { agentFor } from './agent.js';

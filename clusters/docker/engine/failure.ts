@@ -1,5 +1,4 @@
-import { FaultlineError, messageOf } from '../../../src/index.js';
-import { timeoutHint } from '../../../src/internal.js';
+import { FaultlineError, messageOf, timeoutHint } from '../../../src/internal.js';
 import { describeAddress, isNamedPipe, type EngineAddress } from './address.js';
 
 /** Creates FaultlineError `engine-down` with the address, the reason and a remedy. */

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import Docker from 'dockerode';
 import { expect, it, onTestFinished } from 'vitest';
-import { realClock, type Clock, type TeardownStage } from '../../../src/index.js';
+import { realClock, type Clock, type TeardownStage } from '../../../src/internal.js';
 import { attach } from '../program/exec.js';
 import { followLog } from '../program/log.js';
 import { agentFor } from './agent.js';

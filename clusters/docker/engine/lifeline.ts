@@ -1,8 +1,14 @@
 /** Keeps a run's connection to the engine from being taken for a fault of the system under test. */
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
-import { FaultlineError, NS_PER_MS, type Clock, type ClusterContext } from '../../../src/index.js';
-import { stretched, timeoutHint } from '../../../src/internal.js';
+import {
+  FaultlineError,
+  NS_PER_MS,
+  stretched,
+  timeoutHint,
+  type Clock,
+  type ClusterContext,
+} from '../../../src/internal.js';
 import { statusOf } from '../deadline.js';
 import type { Engine } from './connect.js';
 

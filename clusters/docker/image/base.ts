@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf, within } from '../../../src/index.js';
+import { FaultlineError, messageOf, within } from '../../../src/internal.js';
 import { reasonOf, withDeadline } from '../deadline.js';
 import { buildImage, followTransfer } from './build.js';
 import { debianObstacle, hostNode, makeDebian, nodeObstacle } from './debian.js';

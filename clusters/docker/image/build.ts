@@ -1,5 +1,5 @@
 import { type ImageRequest, imageId, removeUntagged, tagImage, throwIfInterrupted } from './request.js';
-import { within, FaultlineError } from '../../../src/index.js';
+import { FaultlineError, within } from '../../../src/internal.js';
 import { packFiles, type PackedFile } from '../../shared/programs/bundle-files.js';
 import { StringDecoder } from 'node:string_decoder';
 

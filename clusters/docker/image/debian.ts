@@ -1,7 +1,6 @@
 import { accessSync, constants, openSync, closeSync, readSync, realpathSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { FaultlineError, within } from '../../../src/index.js';
-import { shellWord, spawn, stretched } from '../../../src/internal.js';
+import { FaultlineError, shellWord, spawn, stretched, within } from '../../../src/internal.js';
 import { signalGroup } from '../../shared/programs/process-table.js';
 import { debianArguments, SUITE } from './recipe.js';
 

@@ -1,4 +1,4 @@
-import { FaultlineError } from '../../../src/index.js';
+import { FaultlineError } from '../../../src/internal.js';
 import { basesOf, basesOfOthers, ensureBase, richerBases } from './base.js';
 import { buildImage } from './build.js';
 import { nodeObstacle } from './debian.js';

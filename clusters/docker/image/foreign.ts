@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { FaultlineError } from '../../../src/index.js';
+import { FaultlineError } from '../../../src/internal.js';
 import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';
 import type { Engine } from '../engine/connect.js';
 import { helperIdentity } from '../labels.js';

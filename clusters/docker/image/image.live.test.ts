@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { messageOf } from '../../../src/index.js';
+import { messageOf } from '../../../src/internal.js';
 import { connectEngine, type Engine } from '../engine/connect.js';
 import { buildImage } from './build.js';
 import { debianObstacle, nodeObstacle } from './debian.js';

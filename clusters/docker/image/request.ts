@@ -1,4 +1,4 @@
-import { FaultlineError, type Pull } from '../../../src/index.js';
+import { FaultlineError, type Pull } from '../../../src/internal.js';
 import { statusOf, withDeadline } from '../deadline.js';
 import type { Engine } from '../engine/connect.js';
 

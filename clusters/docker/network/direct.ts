@@ -2,8 +2,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import type { Endpoint } from '../../../src/index.js';
-import { stretched } from '../../../src/internal.js';
+import { stretched, type Endpoint } from '../../../src/internal.js';
 
 const CONNECT_MS = 700;
 

@@ -1,4 +1,4 @@
-import { FaultlineError, type Random } from '../../../src/index.js';
+import { FaultlineError, type Random } from '../../../src/internal.js';
 import { reasonOf, statusOf, withDeadline } from '../deadline.js';
 import { labelsOf } from '../labels.js';
 import {

@@ -1,4 +1,4 @@
-import type { Endpoint } from '../../../src/index.js';
+import type { Endpoint } from '../../../src/internal.js';
 
 /** Maps a node's container ports to ports on the engine's host (0 picks a free one). `host` is the address to bind. */
 export interface PublishedPorts {

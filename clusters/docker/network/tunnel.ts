@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import type Docker from 'dockerode';
-import { FaultlineError, type ClusterContext, type ProvisionRequest } from '../../../src/index.js';
-import { timeoutFactor } from '../../../src/internal.js';
+import { FaultlineError, timeoutFactor, type ClusterContext, type ProvisionRequest } from '../../../src/internal.js';
 import { forwardThrough, type Forward } from '../../shared/tunnel/forward.js';
 import { Multiplexer } from '../../shared/tunnel/multiplexer.js';
 import { removeContainer, withDeadline } from '../deadline.js';

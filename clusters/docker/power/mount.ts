@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { FaultlineError, type WriteCache } from '../../../src/index.js';
+import { FaultlineError, type WriteCache } from '../../../src/internal.js';
 import { connectLayer, LAYER_PROGRAM } from '../../shared/power/layer.js';
 import { reasonOf, removeContainer, withDeadline } from '../deadline.js';
 import { helperIdentity, labelsOf } from '../labels.js';

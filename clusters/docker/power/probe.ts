@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type Docker from 'dockerode';
-import { FaultlineError, type Support } from '../../../src/index.js';
-import { reportsTimeout, timeoutHint } from '../../../src/internal.js';
+import { FaultlineError, reportsTimeout, timeoutHint, type Support } from '../../../src/internal.js';
 import { GATE_AT, throughGate } from '../../shared/power/boot-gate.js';
 import { sweepRun } from '../clean.js';
 import { reasonOf } from '../deadline.js';

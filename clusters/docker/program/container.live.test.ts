@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
-import { realClock } from '../../../src/index.js';
+import { realClock } from '../../../src/internal.js';
 import { ProgramContainer } from './container.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'fl-container-'));

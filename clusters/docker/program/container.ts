@@ -1,14 +1,16 @@
 import type Docker from 'dockerode';
 import {
   FaultlineError,
+  lastOutput,
   messageOf,
+  stretched,
+  timeoutHint,
   waitUntil,
   type Clock,
   type NodeSignal,
   type ProgramEnd,
   type ProgramState,
-} from '../../../src/index.js';
-import { lastOutput, stretched, timeoutHint } from '../../../src/internal.js';
+} from '../../../src/internal.js';
 import { endsWithin, sharedRequests } from '../../shared/async.js';
 import type { Incarnation } from '../../shared/programs/child-watch.js';
 import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';

@@ -1,7 +1,6 @@
 import { PassThrough, type Duplex, type Readable } from 'node:stream';
 import type Docker from 'dockerode';
-import { FaultlineError, type ExecResult } from '../../../src/index.js';
-import { timeoutHint } from '../../../src/internal.js';
+import { FaultlineError, timeoutHint, type ExecResult } from '../../../src/internal.js';
 import { orTimeout } from '../../shared/async.js';
 import { reasonOf, removeContainer, withDeadline } from '../deadline.js';
 import { MISSING_FILE_HINT } from './files.js';

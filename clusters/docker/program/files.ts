@@ -4,7 +4,7 @@ import { dirname, isAbsolute, posix } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf } from '../../../src/index.js';
+import { FaultlineError, messageOf } from '../../../src/internal.js';
 import { unpack } from '../../shared/disks/archive.js';
 import { packPath } from '../../shared/disks/pack-path.js';
 import { reasonOf, withDeadline } from '../deadline.js';

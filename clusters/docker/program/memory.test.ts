@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import { realClock } from '../../../src/index.js';
-import { Obstacle } from '../../../src/internal.js';
+import { Obstacle, realClock } from '../../../src/internal.js';
 import type { ProgramContainer } from './container.js';
 import { exhaustMemory } from './memory.js';
 

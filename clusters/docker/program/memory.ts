@@ -1,5 +1,4 @@
-import { FaultlineError, waitUntil, type Clock } from '../../../src/index.js';
-import { Obstacle } from '../../../src/internal.js';
+import { FaultlineError, Obstacle, waitUntil, type Clock } from '../../../src/internal.js';
 import { reasonOf } from '../deadline.js';
 import type { ProgramContainer } from './container.js';
 

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { CommandChanges } from '../../../src/index.js';
+import type { CommandChanges } from '../../../src/internal.js';
 import { withDeadline } from '../deadline.js';
 
 /** Creates a container with the image, user, volumes and network of another, and a changed command. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { NS_PER_S } from '../../../src/index.js';
+import { NS_PER_S } from '../../../src/internal.js';
 import { OwnLimit } from './own-limit.js';
 
 const ENGINE = 8000;

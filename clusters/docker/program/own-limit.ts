@@ -1,5 +1,5 @@
 import { freemem, totalmem } from 'node:os';
-import { NS_PER_S, type Clock } from '../../../src/index.js';
+import { NS_PER_S, type Clock } from '../../../src/internal.js';
 
 /** The engine reports a kill within this time. */
 const REPORT_NS = 3 * NS_PER_S;

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { heeding, waitUntil, type Clock } from '../../../src/index.js';
+import { heeding, waitUntil, type Clock } from '../../../src/internal.js';
 import { statusOf, withDeadline } from '../deadline.js';
 
 /** The retry interval and the timeout for an unresponsive engine. */

@@ -1,6 +1,5 @@
 import type Docker from 'dockerode';
-import { messageOf, type Clock } from '../../../src/index.js';
-import type { ChildWatchRequest } from '../../../src/internal.js';
+import { messageOf, type ChildWatchRequest, type Clock } from '../../../src/internal.js';
 import { PYTHON_OPTIONS } from '../../shared/links/queue-program.js';
 import { ChildWatch } from '../../shared/programs/child-watch.js';
 import { removeContainer, withDeadline } from '../deadline.js';

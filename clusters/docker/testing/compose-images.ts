@@ -1,4 +1,4 @@
-import { messageOf } from '../../../src/index.js';
+import { messageOf } from '../../../src/internal.js';
 import { findCompose } from '../compose/read/resolve.js';
 import { findBase, imageVariables, SERVERS } from './stand-in.js';
 import { standIn as etcd } from './stand-ins/etcd.js';

@@ -1,6 +1,6 @@
 import { parse } from 'yaml';
 import { databaseHints } from '../../../runner/registry/built-ins.js';
-import type { Deployment } from '../../../src/index.js';
+import type { Deployment } from '../../../src/internal.js';
 import { layoutOf } from '../compose/choose/layout.js';
 import type { ComposeFile, ImageFacts, Project } from '../compose/read/project.js';
 

@@ -1,4 +1,4 @@
-import { messageOf, Random, realClock, type Cluster, type ProvisionRequest } from '../../../src/index.js';
+import { messageOf, Random, realClock, type Cluster, type ProvisionRequest } from '../../../src/internal.js';
 import { connectEngine } from '../engine/connect.js';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type Docker from 'dockerode';
 import { execa } from 'execa';
-import { messageOf, realClock, waitUntil } from '../../../src/index.js';
+import { messageOf, realClock, waitUntil } from '../../../src/internal.js';
 import { connectEngine } from '../engine/connect.js';
 import { followTransfer } from '../image/build.js';
 import { tagsOf } from '../image/request.js';

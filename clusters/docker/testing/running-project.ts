@@ -1,6 +1,6 @@
 import { databaseHints } from '../../../runner/registry/built-ins.js';
 import { execa } from 'execa';
-import { Random, realClock, type Capability, type Cluster } from '../../../src/index.js';
+import { Random, realClock, type Capability, type Cluster } from '../../../src/internal.js';
 import { attachProvider } from '../attach/index.js';
 import type { Inspected } from '../inspect.js';
 import { findCompose } from '../compose/read/resolve.js';

@@ -6,8 +6,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
-import { messageOf, realClock, waitUntil } from '../../../src/index.js';
-import { shellWord } from '../../../src/internal.js';
+import { messageOf, realClock, shellWord, waitUntil } from '../../../src/internal.js';
 import { freePort } from '../../host/sockets.js';
 import { DOCKER_26, loadImages, otherEnginesObstacle, startEngine } from './other-engines.js';
 

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
-import { realClock, waitUntil } from '../../../src/index.js';
+import { realClock, waitUntil } from '../../../src/internal.js';
 import { removeContainer } from '../deadline.js';
 
 /** An image with a VOLUME, like most images of databases. */

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import type { ClusterContext } from '../../../src/index.js';
+import type { ClusterContext } from '../../../src/internal.js';
 import { engineAddress } from '../../docker/engine/address.js';
 import { configFolder } from '../../docker/engine/context.js';
 import { LOOPBACK } from '../../local/relay/net.js';

@@ -1,6 +1,5 @@
 /** Holds the commands of `--start` to the rule of `src/fence/`. See docs/guide/data-and-secrets.md. */
 import { join, resolve } from 'node:path';
-import type { ClusterContext, Deployment, FaultlineError } from '../../../src/index.js';
 import {
   ENGINE_ENTRY,
   isProbe,
@@ -12,6 +11,9 @@ import {
   supervisorOf,
   type Argv,
   type Attempt,
+  type ClusterContext,
+  type Deployment,
+  type FaultlineError,
 } from '../../../src/internal.js';
 import type { HostNode } from '../node.js';
 import type { Variables } from '../variables.js';

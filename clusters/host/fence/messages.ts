@@ -1,7 +1,13 @@
 /** What the console says about the fence. */
 import { basename } from 'node:path';
-import { FaultlineError, isUsageError, type Deployment } from '../../../src/index.js';
-import { andList, ENGINE_ENTRY, howToAllow } from '../../../src/internal.js';
+import {
+  andList,
+  ENGINE_ENTRY,
+  FaultlineError,
+  howToAllow,
+  isUsageError,
+  type Deployment,
+} from '../../../src/internal.js';
 import { howToRedirect, type Door } from '../doors.js';
 import { APP } from '../node.js';
 import { refusal } from '../refusal.js';

@@ -1,6 +1,5 @@
 /** Decides which settings of an application without a copy will lead through the proxy. It connects to nothing. */
-import type { Endpoint } from '../../../src/index.js';
-import { andList, callsEngine } from '../../../src/internal.js';
+import { andList, callsEngine, type Endpoint } from '../../../src/internal.js';
 import { unreadable } from '../../shared/statements/dialects.js';
 import type { Wish } from '../plan.js';
 import { byName, ENVIRONMENT, type Variables } from '../variables.js';

@@ -2,7 +2,7 @@
  * Puts the proxy for statements between the relays and the databases of a copy. The application still talks to the
  * relays, so its ports and the faults of its links stay as they are.
  */
-import type { ClusterContext, Endpoint, Protocol, StatementTap } from '../../../src/index.js';
+import type { ClusterContext, Endpoint, Protocol, StatementTap } from '../../../src/internal.js';
 import { LOOPBACK } from '../../local/relay/net.js';
 import { unreadable } from '../../shared/statements/dialects.js';
 import { StatementProxy } from '../../shared/statements/proxy.js';

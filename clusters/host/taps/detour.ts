@@ -1,6 +1,5 @@
 /** Opens the proxies in front of the user's own databases, and rewrites the settings that lead there. */
-import { whyUnreachable, type Endpoint, type Protocol } from '../../../src/index.js';
-import { isLocalHost } from '../../../src/internal.js';
+import { isLocalHost, whyUnreachable, type Endpoint, type Protocol } from '../../../src/internal.js';
 import { LOOPBACK } from '../../local/relay/net.js';
 import type { StatementProxy } from '../../shared/statements/proxy.js';
 import type { HostCommand } from '../node.js';

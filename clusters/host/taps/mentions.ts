@@ -1,6 +1,5 @@
 /** Finds the settings that name a database whose statements the proxy can read. */
-import type { Endpoint, Protocol } from '../../../src/index.js';
-import { simpleCommandsIn, type Word } from '../../../src/internal.js';
+import { simpleCommandsIn, type Endpoint, type Protocol, type Word } from '../../../src/internal.js';
 import { DATABASE_KEYWORD, isAddressName, isDatabaseName } from '../database-settings.js';
 import { PRODUCTS } from '../products.js';
 import { HOST_VARIABLE, productOf, Rewriter, type Way } from '../rewriter.js';

@@ -1,6 +1,6 @@
 /** Asks a server which protocol it speaks, without logging in. */
 import { connect } from 'node:net';
-import { within, type Endpoint, type Protocol } from '../../../src/index.js';
+import { within, type Endpoint, type Protocol } from '../../../src/internal.js';
 
 const GREETING_MS = 300;
 const ANSWER_MS = 3000;

@@ -1,5 +1,10 @@
 /** Starts an application without a copy behind the proxy for statements, or else without it. */
-import { FaultlineError, type ClusterContext, type ProvisionRequest, type StatementTap } from '../../../src/index.js';
+import {
+  FaultlineError,
+  type ClusterContext,
+  type ProvisionRequest,
+  type StatementTap,
+} from '../../../src/internal.js';
 import { StatementProxy } from '../../shared/statements/proxy.js';
 import { startApplication } from '../launch.js';
 import { APP, type HostNode } from '../node.js';

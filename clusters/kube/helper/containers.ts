@@ -4,7 +4,7 @@
  */
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { FaultlineError, type Deployment } from '../../../src/index.js';
+import { FaultlineError, type Deployment } from '../../../src/internal.js';
 import { isRefused, type Kubectl } from '../kubectl.js';
 import { isStaying, statusOf, whyNotRunning, type Container, type Pod, type SecurityContext } from '../objects.js';
 import type { PodWatch } from '../watch.js';

@@ -4,8 +4,7 @@
  */
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { realClock, waitUntil } from '../../../src/index.js';
-import { spawn } from '../../../src/internal.js';
+import { realClock, spawn, waitUntil } from '../../../src/internal.js';
 import { familyOf, threadsOf } from './family.js';
 import { SILENCE_MS } from './requests.js';
 

@@ -3,7 +3,7 @@
  * ID. Standard input is its lease: when that closes or stays silent, it exits, and its warden runs it with `--reset`.
  */
 import { closeSync, openSync } from 'node:fs';
-import { FaultlineError, messageOf, realClock } from '../../../src/index.js';
+import { FaultlineError, messageOf, realClock } from '../../../src/internal.js';
 import { Turns } from '../../shared/async.js';
 import { seenClocks } from '../../shared/clocks/seen-clocks.js';
 import { ProcessClocks } from '../../shared/clocks/vdso/process-clocks.js';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { parseAllDocuments, visit, type YAMLMap } from 'yaml';
-import { realClock, waitUntil } from '../../../src/index.js';
+import { realClock, waitUntil } from '../../../src/internal.js';
 import { connectEngine } from '../../docker/engine/connect.js';
 import { ensureImage } from '../../docker/image/ensure.js';
 import { engineObstacle } from '../../docker/testing/engine.js';

@@ -1,5 +1,5 @@
 // A controller for tests to kill. It cuts n1 off, pauses n2, sets the clock of n3 an hour ahead, and then waits.
-import { Random, realClock } from '../../../src/index.js';
+import { Random, realClock } from '../../../src/internal.js';
 import { kubeProvider } from '../index.js';
 
 const [, , kube = '', runDir = ''] = process.argv;

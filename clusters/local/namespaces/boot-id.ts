@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { FaultlineError, messageOf, type Clock, type WriteCache } from '../../../src/index.js';
+import { FaultlineError, messageOf, type Clock, type WriteCache } from '../../../src/internal.js';
 import { setBootId } from '../../shared/power/boot-id.js';
 
 /** Gives a node a boot ID that changes at every cut of its cache. Throws FaultlineError `power-layer`. */

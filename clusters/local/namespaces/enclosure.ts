@@ -1,6 +1,5 @@
 import { delimiter } from 'node:path';
-import type { Launch, Namespaces, Support } from '../../../src/index.js';
-import { spawnSync, stretched } from '../../../src/internal.js';
+import { spawnSync, stretched, type Launch, type Namespaces, type Support } from '../../../src/internal.js';
 import { readOrEmpty } from '../../shared/fallback.js';
 import { formatName, selfName } from '../../shared/programs/ledger.js';
 

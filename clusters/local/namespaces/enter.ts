@@ -1,8 +1,7 @@
 import { readlinkSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
-import { FaultlineError } from '../../../src/index.js';
-import { spawn } from '../../../src/internal.js';
+import { FaultlineError, spawn } from '../../../src/internal.js';
 import {
   CONTROLLER_VARIABLE,
   FOLDER_VARIABLE,

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import { FaultlineError, type ClusterContext, type ProvisionRequest } from '../../../src/index.js';
-import { spawn } from '../../../src/internal.js';
+import { FaultlineError, spawn, type ClusterContext, type ProvisionRequest } from '../../../src/internal.js';
 import { orTimeout } from '../../shared/async.js';
 import { AGENT_REQUESTS, type AgentClient } from '../../shared/helpers/agent-requests.js';
 import { connectHelper } from '../../shared/helpers/helper-client.js';

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { waitUntil, type Clock } from '../../../src/index.js';
+import { waitUntil, type Clock } from '../../../src/internal.js';
 import type { Command, NodeHome } from '../../shared/programs/node-home.js';
 import { commandOf, findProcess } from '../../shared/programs/process-table.js';
 import { NODE_NAMESPACES } from './holder.js';

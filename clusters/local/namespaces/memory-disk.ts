@@ -8,7 +8,7 @@ import {
   type DiskFault,
   type ProvisionRequest,
   type Support,
-} from '../../../src/index.js';
+} from '../../../src/internal.js';
 import { Turns } from '../../shared/async.js';
 import { fullDiskEffect, Volume } from '../../shared/disks/volume.js';
 import { line, runScript } from './shell.js';

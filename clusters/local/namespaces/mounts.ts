@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { FaultlineError } from '../../../src/index.js';
+import { FaultlineError } from '../../../src/internal.js';
 import { line } from './shell.js';
 
 /** A node cannot start if one of these is empty. */

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { FaultlineError, type ProvisionRequest } from '../../../src/index.js';
+import { FaultlineError, type ProvisionRequest } from '../../../src/internal.js';
 import { INSIDE_VARIABLE } from '../../shared/programs/ledger.js';
 import { wholeEnvironmentOf } from '../../shared/programs/process-table.js';
 import { fed, line, runScript } from './shell.js';

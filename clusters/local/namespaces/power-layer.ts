@@ -3,12 +3,14 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   FaultlineError,
+  spawn,
+  spawnSync,
+  stretched,
   type ClusterContext,
   type ProvisionRequest,
   type Support,
   type WriteCache,
-} from '../../../src/index.js';
-import { spawn, spawnSync, stretched } from '../../../src/internal.js';
+} from '../../../src/internal.js';
 import { endsWithin } from '../../shared/async.js';
 import { toolEnvironment } from '../../shared/helpers/run-tool.js';
 import { NO_PERL } from '../../shared/power/boot-id.js';

@@ -7,7 +7,7 @@ import {
   type ClusterParts,
   type Endpoint,
   type ProvisionRequest,
-} from '../../../src/index.js';
+} from '../../../src/internal.js';
 import { allOf } from '../../shared/async.js';
 import { AgentClientLinks } from '../../shared/links/agent-client-links.js';
 import { linkUp } from '../../shared/links/link-up.js';

@@ -1,7 +1,6 @@
 import { statSync, type Stats } from 'node:fs';
 import { resolve } from 'node:path';
-import { FaultlineError } from '../../../src/index.js';
-import { shellWord } from '../../../src/internal.js';
+import { FaultlineError, shellWord } from '../../../src/internal.js';
 import { tryOr } from '../../shared/fallback.js';
 import { toolEnvironment } from '../../shared/helpers/run-tool.js';
 import { runCommand } from '../../shared/programs/command.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { announcedBy, type Cluster, type Node } from '../../../src/index.js';
+import { announcedBy, type Cluster, type Node } from '../../../src/internal.js';
 import { canTellDiallers, inodeIn } from './connections.js';
 import { Folder, logOf, nodeAt, provisionTest, startProgram } from '../testing/cluster.js';
 import { dial, eventually } from '../testing/sockets.js';

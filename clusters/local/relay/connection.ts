@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import type { Endpoint } from '../../../src/index.js';
+import type { Endpoint } from '../../../src/internal.js';
 import type { Carrier, Link } from './link.js';
 import { Messages } from './messages.js';
 import { Pipe } from './pipe.js';

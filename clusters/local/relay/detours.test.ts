@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Cluster, Detour, Endpoint, Node } from '../../../src/index.js';
+import type { Cluster, Detour, Endpoint, Node } from '../../../src/internal.js';
 import { connectionsIn, wordsOf, canTellDiallers } from './connections.js';
 import { Folder, nodeAt, provisionTest } from '../testing/cluster.js';
 import { dial, eventually } from '../testing/sockets.js';

@@ -1,4 +1,4 @@
-import type { Detour } from '../../../src/index.js';
+import type { Detour } from '../../../src/internal.js';
 import { unixDetours } from '../watch/unix-detours.js';
 import type { ConnectionWatch } from '../watch/watch.js';
 import {

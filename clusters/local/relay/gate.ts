@@ -1,5 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { type Endpoint } from '../../../src/index.js';
+import type { Endpoint } from '../../../src/internal.js';
 import { endpointOf, listen, stopListening } from './listener.js';
 import type { Relay } from './relay.js';
 

@@ -6,7 +6,7 @@ import {
   type LinkStats,
   type MessageHit,
   type Random,
-} from '../../../src/index.js';
+} from '../../../src/internal.js';
 import { combineFaults, WHOLE, type LinkState } from '../../shared/links/link-state.js';
 import { MessageHits } from '../../shared/links/message-hits.js';
 

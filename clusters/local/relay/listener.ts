@@ -1,5 +1,5 @@
 import type { Server } from 'node:net';
-import { FaultlineError, type Endpoint } from '../../../src/index.js';
+import { FaultlineError, type Endpoint } from '../../../src/internal.js';
 
 /** Listens on this port, or else on a free one. Throws FaultlineError `relay-listen`, which names the `purpose`. */
 export async function listen(server: Server, host: string, purpose: string, port = 0): Promise<void> {

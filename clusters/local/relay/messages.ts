@@ -1,4 +1,4 @@
-import { NS_PER_MS, type MessageHit } from '../../../src/index.js';
+import { NS_PER_MS, type MessageHit } from '../../../src/internal.js';
 import type { Link } from './link.js';
 
 const HEAD_BYTES = 200;

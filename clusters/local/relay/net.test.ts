@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { Random, realClock, type LinkStats } from '../../../src/index.js';
+import { Random, realClock, type LinkStats } from '../../../src/internal.js';
 import { LocalNet } from './net.js';
 import { combineFaults, WHOLE } from '../../shared/links/link-state.js';
 import { dial, digestOf, eventually, Listener, type Peer } from '../testing/sockets.js';

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import {
   FaultlineError,
+  Random,
   type Alias,
   type AppliedFaults,
   type Clock,
@@ -11,8 +12,7 @@ import {
   type LinkStats,
   type MessageHit,
   type Net,
-  Random,
-} from '../../../src/index.js';
+} from '../../../src/internal.js';
 import { takeAllHits } from '../../shared/links/message-hits.js';
 import { addressIn, RESERVED, unusedRange } from '../../shared/links/subnet.js';
 import { LinkProber } from './probe.js';

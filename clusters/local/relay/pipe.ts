@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { NS_PER_MS, type MessageFault } from '../../../src/index.js';
+import { NS_PER_MS, type MessageFault } from '../../../src/internal.js';
 import type { Carrier, Link } from './link.js';
 import type { Messages } from './messages.js';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Random } from '../../../src/index.js';
+import { Random } from '../../../src/internal.js';
 import { allocatePorts, takeBlock } from './ports.js';
 
 it('come from a block that is reserved for as long as the controller is alive', async () => {

@@ -1,5 +1,5 @@
 import { createServer, type Server } from 'node:net';
-import { FaultlineError, type Random } from '../../../src/index.js';
+import { FaultlineError, type Random } from '../../../src/internal.js';
 import { readOrEmpty } from '../../shared/fallback.js';
 import { LOOPBACK } from './net.js';
 

@@ -1,5 +1,5 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { NS_PER_MS, waitUntil, type Clock, type LinkName, type LinkProbe } from '../../../src/index.js';
+import { NS_PER_MS, waitUntil, type Clock, type LinkName, type LinkProbe } from '../../../src/internal.js';
 import type { Link } from './link.js';
 import { endpointOf, listen, stopListening } from './listener.js';
 import { Relay } from './relay.js';

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Alias, ClusterContext, ClusterParts, Endpoint, ProvisionRequest } from '../../../src/index.js';
+import type { Alias, ClusterContext, ClusterParts, Endpoint, ProvisionRequest } from '../../../src/internal.js';
 import { SHARED_HOME } from '../../shared/programs/node-home.js';
 import { ProcessNode, type CommonNodeSpec, type ProcessNodeSpec } from '../../shared/programs/process-node.js';
 import { canTellDiallers, diallerOf, sourceOf, type Groups } from './connections.js';

@@ -1,4 +1,4 @@
-import { wallClock, type Node } from '../../../src/index.js';
+import { wallClock, type Node } from '../../../src/internal.js';
 import { dial, eventually } from './sockets.js';
 
 /** A reading of a program's clocks. The error bound is half the round trip plus rounding. */

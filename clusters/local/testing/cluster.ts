@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Random, realClock, type Cluster, type Node, type ProvisionRequest } from '../../../src/index.js';
+import { Random, realClock, type Cluster, type Node, type ProvisionRequest } from '../../../src/internal.js';
 import { localProvider } from '../index.js';
 import { dial, eventually } from './sockets.js';
 

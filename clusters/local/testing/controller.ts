@@ -1,4 +1,4 @@
-import { Random, realClock } from '../../../src/index.js';
+import { Random, realClock } from '../../../src/internal.js';
 import { localProvider } from '../index.js';
 import { childPid, strayPids } from './cluster.js';
 

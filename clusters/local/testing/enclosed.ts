@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf, realClock, type Node, type WriteCache } from '../../../src/index.js';
+import { messageOf, realClock, type Node, type WriteCache } from '../../../src/internal.js';
 import { HOLDER_VARIABLE } from '../../shared/programs/ledger.js';
 import { environmentOf, killMarked, listProcesses } from '../../shared/programs/process-table.js';
 import { withBootIds } from '../namespaces/boot-id.js';

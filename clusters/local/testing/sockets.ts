@@ -1,6 +1,6 @@
 import { createServer, connect, type Server, type Socket } from 'node:net';
 import { createHash } from 'node:crypto';
-import { realClock, waitUntil, type Endpoint } from '../../../src/index.js';
+import { realClock, waitUntil, type Endpoint } from '../../../src/internal.js';
 
 const clock = realClock();
 

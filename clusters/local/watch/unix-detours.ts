@@ -1,4 +1,4 @@
-import type { Detour } from '../../../src/index.js';
+import type { Detour } from '../../../src/internal.js';
 import type { Crossing } from './connection-log.js';
 
 const REMEDY = 'No fault can act on a Unix socket. Have the nodes use TCP, at the addresses from node.peer';

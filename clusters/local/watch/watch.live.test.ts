@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Cluster, Detour, Node, ProgramSpec } from '../../../src/index.js';
+import type { Cluster, Detour, Node, ProgramSpec } from '../../../src/internal.js';
 import { Folder, logOf, nodeAt, provisionTest } from '../testing/cluster.js';
 import { eventually } from '../testing/sockets.js';
 

@@ -5,12 +5,12 @@ import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from '
 import {
   FaultlineError,
   messageOf,
+  ownCall,
   waitUntil,
   type Clock,
   type ClusterContext,
   type ProvisionRequest,
-} from '../../../src/index.js';
-import { ownCall } from '../../../src/internal.js';
+} from '../../../src/internal.js';
 import { bundleFolder } from '../../shared/programs/bundle-files.js';
 import type { Command, NodeHome } from '../../shared/programs/node-home.js';
 import { commandOf, findProcess } from '../../shared/programs/process-table.js';

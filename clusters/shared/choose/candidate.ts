@@ -1,4 +1,4 @@
-import type { DatabaseHints, TierHints } from '../../../src/index.js';
+import type { DatabaseHints, TierHints } from '../../../src/internal.js';
 import { callsIn, lastPart, lineOf, type Call } from './command.js';
 import type { ServiceFacts } from './facts.js';
 import { configFilesOf } from './settings.js';

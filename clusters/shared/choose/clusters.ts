@@ -1,4 +1,4 @@
-import type { Deployment } from '../../../src/index.js';
+import type { Deployment } from '../../../src/internal.js';
 import { backingOf } from './backing.js';
 import { isPlainlyServer } from './candidate.js';
 import { instanceCount, isApplication, isNoServer, type Classified, type Group } from './kinds.js';

@@ -1,28 +1,23 @@
-/** The export `tiers` of a client file. The file may have an older export of that name, which means something else. */
-import type { Deployment } from '../../../src/index.js';
+/** The export `tiers` of a client file. */
+import type { Deployment } from '../../../src/internal.js';
 import type { Group } from './kinds.js';
+import { refusal } from './refusal.js';
 
 export type DeclaredTiers = ReadonlyMap<string, Group>;
 
-/** The services of each tier. There are none unless the export names only services, and each of them once. */
+const FORM = "Name each service once, as in: export const tiers = { gateway: ['s3a', 's3b'] };";
+
+/** The services of each tier, which must all exist. Throws a usage error if a name is repeated or unusable. */
 export function declaredTiers(all: Group, { tiers = {} }: Deployment): DeclaredTiers {
-  if (flawOf(tiers, all) !== undefined) return new Map();
+  const flaw = flawOf(tiers, all);
+  if (flaw !== undefined) throw refusal(`the export tiers cannot be used, because ${flaw}`, FORM);
   const servicesIn = (names: readonly string[]): Group => all.filter(({ name }) => names.includes(name));
   return new Map(Object.entries(tiers).map(([name, names]) => [name, servicesIn(names)]));
-}
-
-/** Says why the export is ignored, if it names a service and so may be meant for faultline. */
-export function tiersWarning(all: Group, { tiers = {} }: Deployment): string | undefined {
-  const flaw = flawOf(tiers, all);
-  const namesService = Object.values(tiers).some((names) => all.some(({ name }) => names.includes(name)));
-  return flaw !== undefined && namesService ? `warning: ignoring tiers of the client file, because ${flaw}` : undefined;
 }
 
 function flawOf(tiers: NonNullable<Deployment['tiers']>, all: Group): string | undefined {
   const isService = (word: string): boolean => all.some(({ name }) => name === word);
   const names = Object.values(tiers).flat();
-  const unknown = names.find((name) => !isService(name));
-  if (unknown !== undefined) return `the test has no service "${unknown}"`;
   const repeated = names.find((name, i) => names.indexOf(name) !== i);
   if (repeated !== undefined) return `it names ${repeated} twice`;
   // Faults name tiers and services in the same way.

@@ -1,5 +1,4 @@
-import type { Deployment, Instance } from '../../../src/index.js';
-import { andList, plural } from '../../../src/internal.js';
+import { andList, plural, type Deployment, type Instance } from '../../../src/internal.js';
 import { productOf } from './candidate.js';
 import { mayBeNode, storesUsing } from './clusters.js';
 import { instanceCount, isNoServer, namesOf, type Classified, type Group } from './kinds.js';

@@ -1,5 +1,5 @@
 /** Orders the tiers of an unknown system by how likely it is that clients connect to them. */
-import type { Deployment } from '../../../src/index.js';
+import type { Deployment } from '../../../src/internal.js';
 import { instanceCount, isBackEnd, type Classified, type Group } from './kinds.js';
 import { portOf } from './ports.js';
 import { reachedFrom, uses } from './ties.js';

@@ -1,5 +1,5 @@
 /** Many projects have an object store beside the system that their owner wants to test. */
-import type { Deployment } from '../../../src/index.js';
+import type { Deployment } from '../../../src/internal.js';
 import { withHints, type Hints } from './candidate.js';
 import type { ServiceFacts } from './facts.js';
 

@@ -1,5 +1,5 @@
 /** Chooses among the listeners of a server that tells its clients where to connect, as a Kafka broker does. */
-import type { ListenerHints } from '../../../src/index.js';
+import type { ListenerHints } from '../../../src/internal.js';
 import type { Candidate } from './candidate.js';
 import { settingOf } from './settings.js';
 

@@ -1,6 +1,6 @@
-import type { Deployment, Guess, Instance, Protocol } from '../../../src/index.js';
+import type { Deployment, Guess, Instance, Protocol } from '../../../src/internal.js';
 import { startsAsUsual } from './candidate.js';
-import { declaredTiers, tiersWarning } from './declared-tiers.js';
+import { declaredTiers } from './declared-tiers.js';
 import { explainNodes } from './explain.js';
 import { namesOf, type Classified, type Group } from './kinds.js';
 import { listenersOf } from './listeners.js';
@@ -58,7 +58,7 @@ export function chooseNodes(services: Group, deployment: Deployment): Choice {
   const backing = backingNodes(roles, wishes, serving, tiers, deployment);
   const nodes = [...serving, ...backing].map((node) => ({ ...node, ...tierFields(node.service, tiers) }));
   const ports = serving.map(({ port }) => port);
-  const lines = [...explainNodes(roles, tiers, ports, deployment), tiersWarning(all, deployment) ?? []].flat();
+  const lines = explainNodes(roles, tiers, ports, deployment);
   if (wishes.listed !== undefined) return { nodes, lines };
   return { nodes, lines, guess: guessOf(roles, nodes, all) };
 }
@@ -82,6 +82,7 @@ function wishesOf(all: Group, deployment: Deployment): Wishes {
     planned && find(planned.filter((node) => node.hasClients === hasClients).map(({ service }) => service));
 
   existing('port', Object.keys(ports));
+  existing('tiers', Object.values(deployment.tiers ?? {}).flat());
   const withoutClients =
     inPlan(false) ?? (deployment.withoutClients && existing('withoutClients', deployment.withoutClients));
   const asked = existing('--service', askedNames);

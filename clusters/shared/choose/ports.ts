@@ -1,4 +1,4 @@
-import type { DatabaseHints } from '../../../src/index.js';
+import type { DatabaseHints } from '../../../src/internal.js';
 import type { Candidate, Hints } from './candidate.js';
 import type { Group } from './kinds.js';
 import { bestListener } from './listeners.js';

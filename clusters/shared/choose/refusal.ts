@@ -1,4 +1,4 @@
-import { FaultlineError, type Deployment } from '../../../src/index.js';
+import { FaultlineError, type Deployment } from '../../../src/internal.js';
 
 /** The part of a deployment that decides what messages call the user's file. */
 export type Audience = Pick<Deployment, 'isApplication'>;

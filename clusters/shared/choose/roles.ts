@@ -1,6 +1,5 @@
 /** Decides which services get clients, and which get only faults. */
-import type { Deployment } from '../../../src/index.js';
-import { orList } from '../../../src/internal.js';
+import { orList, type Deployment } from '../../../src/internal.js';
 import { backingOf, votersOf } from './backing.js';
 import { clustersOf, mayBeNode } from './clusters.js';
 import type { DeclaredTiers } from './declared-tiers.js';

@@ -1,5 +1,5 @@
 /** Reads a server's settings from its command, its variables and its configuration files. */
-import type { DatabaseHints } from '../../../src/index.js';
+import type { DatabaseHints } from '../../../src/internal.js';
 import { callsIn, lastPart } from './command.js';
 import type { ServiceFacts } from './facts.js';
 

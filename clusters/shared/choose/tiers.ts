@@ -1,5 +1,5 @@
 /** Sorts the chosen nodes into tiers. */
-import type { Instance } from '../../../src/index.js';
+import type { Instance } from '../../../src/internal.js';
 import { mayBeNode } from './clusters.js';
 import type { DeclaredTiers } from './declared-tiers.js';
 import type { Classified, Group } from './kinds.js';

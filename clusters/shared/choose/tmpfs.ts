@@ -1,6 +1,6 @@
 /** Finds out whether a service keeps its data on a tmpfs, which the engine empties whenever the container stops. */
 import { posix } from 'node:path';
-import type { Capability, Instance } from '../../../src/index.js';
+import type { Capability, Instance } from '../../../src/internal.js';
 import type { Candidate } from './candidate.js';
 import type { MountFacts } from './facts.js';
 import { settingOf } from './settings.js';

@@ -1,4 +1,4 @@
-import { FaultlineError, NS_PER_MS, type Clock } from '../../../src/index.js';
+import { FaultlineError, NS_PER_MS, type Clock } from '../../../src/internal.js';
 import { type ProcessClock, stopHasBegun } from './vdso/process-clock.js';
 import { ProcessClocks } from './vdso/process-clocks.js';
 import { signalProcess } from '../programs/process-table.js';

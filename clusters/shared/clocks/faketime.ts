@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FaultlineError, type ClockSetting, type Support } from '../../../src/index.js';
+import { FaultlineError, type ClockSetting, type Support } from '../../../src/internal.js';
 import { tryOr } from '../fallback.js';
 
 const LIBRARY = 'libfaketimeMT.so.1';

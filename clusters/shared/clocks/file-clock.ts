@@ -1,6 +1,6 @@
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Clock } from '../../../src/index.js';
+import type { Clock } from '../../../src/internal.js';
 import { faketimeText } from './faketime.js';
 import { SteppedClock } from './stepped-clock.js';
 

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { endianness, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { FaultlineError, type Clock, type Support } from '../../../src/index.js';
+import { FaultlineError, type Clock, type Support } from '../../../src/internal.js';
 import { SHARED_HOME } from '../programs/node-home.js';
 import { clockSupportOn, faketimeEnvironment, copyFaketime, findFaketime } from './faketime.js';
 import { FileClock } from './file-clock.js';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, it, onTestFinished } from 'vitest';
-import { realClock } from '../../../src/index.js';
+import { realClock } from '../../../src/internal.js';
 import { findFaketime } from './faketime.js';
 import { forgetFaketime, NodeClock } from './node-clock.js';
 import { seenClocks } from './seen-clocks.js';

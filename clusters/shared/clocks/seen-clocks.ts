@@ -1,6 +1,6 @@
 /** Finds the traces that reading a skewed wall clock leaves in the memory of a process. */
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
-import { FaultlineError, messageOf } from '../../../src/index.js';
+import { FaultlineError, messageOf } from '../../../src/internal.js';
 import { receiptOf } from './vdso/receipt.js';
 
 type Memory = (at: number, bytes: number) => Buffer;

@@ -1,4 +1,4 @@
-import { NS_PER_MS, type Clock, type ClockSetting } from '../../../src/index.js';
+import { NS_PER_MS, type Clock, type ClockSetting } from '../../../src/internal.js';
 
 /**
  * Sets a wall clock using only offsets. A timer emulates a rate with small steps until the clock is set again or

@@ -13,7 +13,7 @@ import {
   utimes,
 } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
-import type { DiskFile } from '../../../src/index.js';
+import type { DiskFile } from '../../../src/internal.js';
 
 /** The regular files below a folder, sorted by path. One that disappears meanwhile is left out. */
 export async function listFiles(folder: string): Promise<readonly DiskFile[]> {

@@ -1,7 +1,13 @@
 import { cp, mkdir, readdir, rename, truncate } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
-import { FaultlineError, messageOf, type Disk, type DiskFault, type DiskFile } from '../../../src/index.js';
-import type { DiskSpace } from '../../../src/internal.js';
+import {
+  FaultlineError,
+  messageOf,
+  type Disk,
+  type DiskFault,
+  type DiskFile,
+  type DiskSpace,
+} from '../../../src/internal.js';
 import { emptyFolder, listFiles, readPart, writePart } from './files.js';
 import { leastSpaceOf } from './space.js';
 import { delaying, effectIn, FAILING, type Tampering } from './sync-trace.js';

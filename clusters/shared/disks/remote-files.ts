@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Disk } from '../../../src/index.js';
+import type { Disk } from '../../../src/internal.js';
 import { DONE, request, type Calls, type Handlers } from '../helpers/requests.js';
 
 /** The part of a disk that reads and changes files. */

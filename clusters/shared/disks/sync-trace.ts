@@ -1,6 +1,5 @@
 /** Tells strace how to tamper with syncs, and reads from its output what that did. */
-import type { DiskFault } from '../../../src/index.js';
-import { HANGING_MS, plural } from '../../../src/internal.js';
+import { HANGING_MS, plural, type DiskFault } from '../../../src/internal.js';
 
 /** A sync by `msync`, or by a write with `O_SYNC` or `O_DSYNC`, is not affected. */
 const CALLS = 'fsync,fdatasync';

@@ -1,7 +1,15 @@
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { FaultlineError, waitUntil, type Clock, type Namespaces, type Support } from '../../../src/index.js';
-import { spawn, spawnSync, stretched } from '../../../src/internal.js';
+import {
+  FaultlineError,
+  spawn,
+  spawnSync,
+  stretched,
+  waitUntil,
+  type Clock,
+  type Namespaces,
+  type Support,
+} from '../../../src/internal.js';
 import { readOrEmpty, tryOr } from '../fallback.js';
 import { groupGuard } from '../programs/group-guard.js';
 import { findProcess, signalGroup } from '../programs/process-table.js';

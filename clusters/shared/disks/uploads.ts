@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { Disk, DiskFile } from '../../../src/index.js';
+import type { Disk, DiskFile } from '../../../src/internal.js';
 
 /** Remembers which files in a node's data folder were put there by `Node.upload`, such as its program. */
 export class Uploads {

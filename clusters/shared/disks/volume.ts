@@ -14,8 +14,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
-import type { DiskFault, DiskFile } from '../../../src/index.js';
-import type { DiskSpace } from '../../../src/internal.js';
+import type { DiskFault, DiskFile, DiskSpace } from '../../../src/internal.js';
 import { copyAsIs, emptyFolder, listFiles, makeFolderLike, readPart, writePart } from './files.js';
 import { leastSpaceOf } from './space.js';
 import { AgentError } from '../helpers/run-tool.js';

@@ -1,5 +1,4 @@
-import { messageOf, realClock } from '../../../src/index.js';
-import { stretched, useTimeoutFactor } from '../../../src/internal.js';
+import { messageOf, realClock, stretched, useTimeoutFactor } from '../../../src/internal.js';
 import { fileHandlers } from '../disks/remote-files.js';
 import { Volume } from '../disks/volume.js';
 import { ClientQueues } from '../links/client-queues.js';

@@ -1,8 +1,7 @@
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { z } from 'zod';
-import { FaultlineError } from '../../../src/index.js';
-import { timeoutFactor, timeoutHint } from '../../../src/internal.js';
+import { FaultlineError, timeoutFactor, timeoutHint } from '../../../src/internal.js';
 import { orTimeout } from '../async.js';
 import {
   DONE,

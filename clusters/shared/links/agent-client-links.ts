@@ -5,7 +5,7 @@ import {
   type ClientLinks,
   type Clock,
   type MessageHit,
-} from '../../../src/index.js';
+} from '../../../src/internal.js';
 import { allOf } from '../async.js';
 import type { CLIENT_LINK_REQUESTS, ClientFaults, Peer } from '../helpers/agent-requests.js';
 import type { Calls } from '../helpers/requests.js';

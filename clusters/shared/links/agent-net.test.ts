@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Clock } from '../../../src/index.js';
+import type { Clock } from '../../../src/internal.js';
 import { AgentNet, type LinkedMember } from './agent-net.js';
 
 const WORKS = { ok: true, by: 'a stub' } as const;

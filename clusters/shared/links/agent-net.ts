@@ -1,5 +1,7 @@
 import {
   FaultlineError,
+  groupBy,
+  stretched,
   type AppliedFaults,
   type Clock,
   type LinkFault,
@@ -8,8 +10,7 @@ import {
   type LinkStats,
   type MessageHit,
   type Net,
-} from '../../../src/index.js';
-import { groupBy, stretched } from '../../../src/internal.js';
+} from '../../../src/internal.js';
 import { allOf, Turns } from '../async.js';
 import type { Incoming, LINK_REQUESTS, LinkCounts, Peer } from '../helpers/agent-requests.js';
 import type { Calls } from '../helpers/requests.js';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { realClock, type LinkFault, type Net } from '../../../src/index.js';
+import { realClock, type LinkFault, type Net } from '../../../src/internal.js';
 import { AgentNet } from './agent-net.js';
 import { ALL_MEANS, inside, stopResending, TestNetwork, type TestNode } from './testing/netns.js';
 import { namespaceObstacle, titled } from './testing/obstacle.js';

@@ -1,4 +1,4 @@
-import type { LinkFault, MessageFault } from '../../../src/index.js';
+import type { LinkFault, MessageFault } from '../../../src/internal.js';
 
 /** The state of a directed link, combining the faults of all owners. */
 export interface LinkState {

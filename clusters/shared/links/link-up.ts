@@ -1,4 +1,4 @@
-import type { Capability, Net, ProvisionRequest } from '../../../src/index.js';
+import type { Capability, Net, ProvisionRequest } from '../../../src/internal.js';
 import { allOf } from '../async.js';
 import { packetTrialSchema, type LinkSetup } from '../helpers/agent-requests.js';
 import { AgentNet, CalibratedNet, type NetMember } from './agent-net.js';

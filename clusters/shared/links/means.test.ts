@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { FaultlineError, realClock } from '../../../src/index.js';
+import { FaultlineError, realClock } from '../../../src/internal.js';
 import { AgentNet, type LinkedMember } from './agent-net.js';
 import { combineFaults, WHOLE } from './link-state.js';
 import { linkCapabilities, messageSupport, meansFound, meansOf, type LinkMeans } from './means.js';

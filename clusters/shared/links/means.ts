@@ -1,5 +1,11 @@
-import { FaultlineError, type Capability, type ProvisionRequest, type Support } from '../../../src/index.js';
-import { CLIENT_LINKS, reportsTimeout, timeoutHint } from '../../../src/internal.js';
+import {
+  FaultlineError,
+  reportsTimeout,
+  timeoutHint,
+  type Capability,
+  type ProvisionRequest,
+  type Support,
+} from '../../../src/internal.js';
 import type { LinkState } from './link-state.js';
 import type { PacketTrial } from '../helpers/agent-requests.js';
 
@@ -135,7 +141,7 @@ export function messageSupport({ nft, packets, rawSockets }: LinkMeans): Feature
 /** Only for nodes whose network namespaces belong to the run. Other nodes may have other clients. */
 export function clientLinkCapability(means: LinkMeans): readonly [Capability, Support] {
   const support = messageSupport(means);
-  return [CLIENT_LINKS, support === true ? means.packets : { ok: false, ...support }];
+  return ['client-links', support === true ? means.packets : { ok: false, ...support }];
 }
 
 /** The needs of a request, with the links to clients if it wants them and these mechanisms can give them. */
@@ -143,7 +149,7 @@ export function withWantedLinks(
   { needs, wantsClientLinks }: ProvisionRequest,
   means: LinkMeans,
 ): readonly Capability[] {
-  return wantsClientLinks === true && messageSupport(means) === true ? [...needs, CLIENT_LINKS] : needs;
+  return wantsClientLinks === true && messageSupport(means) === true ? [...needs, 'client-links'] : needs;
 }
 
 function reasonOf({ ok: _, ...reason }: Extract<Support, { ok: false }>): Feature {

@@ -1,4 +1,4 @@
-import { NS_PER_MS, type MessageFault, type MessageHit } from '../../../src/index.js';
+import { NS_PER_MS, type MessageFault, type MessageHit } from '../../../src/internal.js';
 
 /** A link keeps at most this many hits until `takeHits` is called, and drops the oldest. */
 const MAX_KEPT = 1000;

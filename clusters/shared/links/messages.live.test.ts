@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { realClock, type LinkFault, type MessageFault, type MessageHit } from '../../../src/index.js';
+import { realClock, type LinkFault, type MessageFault, type MessageHit } from '../../../src/internal.js';
 import type { AgentNet } from './agent-net.js';
 import { counter } from './testing/counter.js';
 import { inside, stopResending, TestNetwork, type TestNode } from './testing/netns.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { realClock, type Support } from '../../../src/index.js';
+import { realClock, type Support } from '../../../src/internal.js';
 import { AgentError, run } from '../helpers/run-tool.js';
 import { linkUp } from './link-up.js';
 import { namespaceMeans } from './namespace-means.js';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { messageOf, type Support } from '../../../src/index.js';
+import { messageOf, type Support } from '../../../src/internal.js';
 import { run } from '../helpers/run-tool.js';
 import { rawSocketSupport, type LinkMeans } from './means.js';
 import { tryNetemCommands } from './netem.js';

@@ -2,8 +2,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { EventEmitter } from 'node:events';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { messageOf } from '../../../src/index.js';
-import { reportsTimeout } from '../../../src/internal.js';
+import { messageOf, reportsTimeout } from '../../../src/internal.js';
 import { run } from '../helpers/run-tool.js';
 import { tryNetem } from './netem.js';
 

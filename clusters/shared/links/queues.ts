@@ -1,4 +1,4 @@
-import { messageOf } from '../../../src/index.js';
+import { messageOf } from '../../../src/internal.js';
 import { allOf } from '../async.js';
 import { AgentError, run } from '../helpers/run-tool.js';
 import { HitLog } from './hit-log.js';

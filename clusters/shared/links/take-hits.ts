@@ -1,4 +1,4 @@
-import { NS_PER_MS, type Clock, type MessageHit } from '../../../src/index.js';
+import { NS_PER_MS, type Clock, type MessageHit } from '../../../src/internal.js';
 import type { AgentHit, AgentHits } from '../helpers/agent-requests.js';
 
 /** An exchange that takes longer says too little about the agent's clock, and is repeated a few times. */

@@ -1,5 +1,5 @@
 /** The links between nodes whose network namespaces, and with them their agents, can be replaced during a run. */
-import type { Clock, LinkName, LinkProbe } from '../../../src/index.js';
+import type { Clock, LinkName, LinkProbe } from '../../../src/internal.js';
 import { Turns } from '../async.js';
 import type { AgentClient, AgentHit, Incoming, LinkCounts, Outgoing, Peer } from '../helpers/agent-requests.js';
 import { CalibratedNet, type LinkedMember } from './agent-net.js';

@@ -1,13 +1,14 @@
 import * as fs from 'node:fs';
 import {
+  holdsData,
   Random,
+  type FileOperation,
   type FileStep,
   type LostFile,
   type PowerCut,
   type PowerLoss,
   type UpdateStep,
-} from '../../../src/index.js';
-import { holdsData, type FileOperation } from '../../../src/internal.js';
+} from '../../../src/internal.js';
 import { DirtyFile, type Luck, type Restored, type Tail } from './dirty-file.js';
 import { DurableLog } from './durable-log.js';
 import { FailedSync } from './failed-sync.js';

@@ -1,5 +1,5 @@
 import * as fs from 'node:fs';
-import type { FileStep } from '../../../src/index.js';
+import type { FileStep } from '../../../src/internal.js';
 import { latestNumbers, numbersIn, textBetween } from './numbers.js';
 
 export const PAGE = 4096;

@@ -1,4 +1,4 @@
-import type { DurableFile } from '../../../src/index.js';
+import type { DurableFile } from '../../../src/internal.js';
 import { latestNumbers, numbersIn, textBetween } from './numbers.js';
 import { shown, type Entry, type Tree } from './tree.js';
 

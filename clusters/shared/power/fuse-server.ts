@@ -4,15 +4,19 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import {
   FaultlineError,
+  holdsData,
+  stretched,
   waitUntil,
   type Clock,
+  type FileError,
   type FileStep,
   type PowerCut,
   type PowerLoss,
+  type Trap,
+  type TrapState,
   type UpdateStep,
   type WriteCache,
-} from '../../../src/index.js';
-import { holdsData, stretched, type FileError, type Trap, type TrapState } from '../../../src/internal.js';
+} from '../../../src/internal.js';
 import { readOrEmpty, tryOr } from '../fallback.js';
 import { askedChange } from './asked-change.js';
 import type { CachedFolder, Interrupted } from './cached-folder.js';

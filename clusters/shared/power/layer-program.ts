@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { FaultlineError, messageOf, realClock } from '../../../src/index.js';
+import { FaultlineError, messageOf, realClock } from '../../../src/internal.js';
 import { dispatcher, serveStandardInput } from '../helpers/requests.js';
 import { BootGate } from './boot-gate.js';
 import { setBootId } from './boot-id.js';

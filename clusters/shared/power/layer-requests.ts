@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { UPDATE_STEPS } from '../../../src/index.js';
-import { filePointSchema } from '../../../src/internal.js';
+import { filePointSchema, UPDATE_STEPS } from '../../../src/internal.js';
 import { DONE, maybe, request } from '../helpers/requests.js';
 
 const step = z.object({ step: z.enum(UPDATE_STEPS), path: z.string(), to: z.string().optional() });

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import type { Disk, FaultlineError, WriteCache } from '../../../src/index.js';
+import type { Disk, FaultlineError, WriteCache } from '../../../src/internal.js';
 import { connectLayer, withCache } from './layer.js';
 
 /** Connects to a stand-in for the layer's program, which gives this reply to every request. */

@@ -1,5 +1,11 @@
-import { FaultlineError, messageOf, type Disk, type WriteCache } from '../../../src/index.js';
-import { reportsTimeout, timeoutHint } from '../../../src/internal.js';
+import {
+  FaultlineError,
+  messageOf,
+  reportsTimeout,
+  timeoutHint,
+  type Disk,
+  type WriteCache,
+} from '../../../src/internal.js';
 import { orTimeout } from '../async.js';
 import { connectHelper, type HelperOptions } from '../helpers/helper-client.js';
 import { LAYER_REQUESTS } from './layer-requests.js';

@@ -96,7 +96,7 @@ export class PointWatch {
 
   #takes(point: FilePoint): boolean {
     if (this.#except.has(keyOfPoint(point))) return false;
-    // The points of older runs do not say what a sync follows.
+    // A listed point that does not say what its sync follows stands for any such sync.
     const forms = [point, { ...point, follows: undefined }];
     return forms.some((form) => this.#only?.has(keyOfPoint(form)) !== false);
   }

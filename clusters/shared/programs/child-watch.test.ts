@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { NS_PER_S, realClock } from '../../../src/index.js';
+import { NS_PER_S, realClock } from '../../../src/internal.js';
 import { ChildWatch } from './child-watch.js';
 import type { ListedProcess } from './process-list.js';
 

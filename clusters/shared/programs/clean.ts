@@ -1,7 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { realClock, waitUntil, type CleanOptions, type Leftover } from '../../../src/index.js';
-import { isPredecessor } from '../../../src/internal.js';
+import { isPredecessor, realClock, waitUntil, type CleanOptions, type Leftover } from '../../../src/internal.js';
 import { faketimeLeftovers, forgetFaketime } from '../clocks/node-clock.js';
 import {
   CONTROLLER_VARIABLE,

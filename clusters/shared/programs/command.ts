@@ -1,6 +1,5 @@
 import { constants } from 'node:os';
-import { FaultlineError, messageOf, type ExecResult } from '../../../src/index.js';
-import { spawn, stretched } from '../../../src/internal.js';
+import { FaultlineError, messageOf, spawn, stretched, type ExecResult } from '../../../src/internal.js';
 import { groupGuard } from './group-guard.js';
 import { SHARED_HOME, type NodeHome } from './node-home.js';
 import { signalGroup } from './process-table.js';

@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { FaultlineError } from '../../../src/index.js';
+import { FaultlineError } from '../../../src/internal.js';
 import { readOrEmpty } from '../fallback.js';
 import { parseMessage } from '../helpers/requests.js';
 import { findProcess } from './process-table.js';

@@ -1,4 +1,4 @@
-import { FaultlineError } from '../../../src/index.js';
+import { FaultlineError } from '../../../src/internal.js';
 
 /** Throws FaultlineError `no-such-port`. */
 export function noPort(node: string, port: string, ports: ReadonlyMap<string, number>): never {

@@ -3,7 +3,9 @@ import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
   FaultlineError,
+  learnSecretsOfProgram,
   messageOf,
+  type ChildWatchRequest,
   type Clock,
   type ClockSetting,
   type Disk,
@@ -16,8 +18,7 @@ import {
   type ProgramState,
   type UnexpectedExit,
   type WriteCache,
-} from '../../../src/index.js';
-import { learnSecretsOfProgram, type ChildWatchRequest } from '../../../src/internal.js';
+} from '../../../src/internal.js';
 import { Turns } from '../async.js';
 import { emptyFolder } from '../disks/files.js';
 import { forgetFaketime, NodeClock } from '../clocks/node-clock.js';

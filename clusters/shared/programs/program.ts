@@ -2,15 +2,17 @@ import { closeSync, openSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import {
   FaultlineError,
+  lastOutput,
   messageOf,
+  spawn,
+  stretched,
   waitUntil,
   type Clock,
   type NodeSignal,
   type ProgramEnd,
   type ProgramState,
   type StopSignal,
-} from '../../../src/index.js';
-import { lastOutput, spawn, stretched } from '../../../src/internal.js';
+} from '../../../src/internal.js';
 import { endsWithin } from '../async.js';
 import { PYTHON_OPTIONS } from '../links/queue-program.js';
 import type { ChildWatch, Incarnation } from './child-watch.js';

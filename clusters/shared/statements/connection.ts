@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Statement, StatementValue } from '../../../src/index.js';
+import type { Statement, StatementValue } from '../../../src/internal.js';
 import { Exchange, type Side, type Watch } from './exchange.js';
 import type { Ending, Outlet } from './lane.js';
 import { Leg } from './leg.js';

@@ -1,4 +1,4 @@
-import type { Protocol } from '../../../src/index.js';
+import type { Protocol } from '../../../src/internal.js';
 import { mysql } from './mysql/index.js';
 import { postgres } from './postgres/index.js';
 import type { Dialect } from './reader.js';

@@ -1,7 +1,7 @@
 import { once, setMaxListeners } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Endpoint } from '../../../src/index.js';
+import type { Endpoint } from '../../../src/internal.js';
 import { dial, ignore, reset, SOCKET_OPTIONS } from './sockets.js';
 
 /**

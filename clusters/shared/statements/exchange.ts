@@ -1,4 +1,4 @@
-import type { Statement, StatementGate, StatementValue } from '../../../src/index.js';
+import type { Statement, StatementGate, StatementValue } from '../../../src/internal.js';
 import { Lane, type Outlet, type Verdict } from './lane.js';
 import type { Awaited, Conversation, Dialect, LoginStep, Reader } from './reader.js';
 

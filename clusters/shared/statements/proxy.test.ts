@@ -3,7 +3,7 @@ import { on, once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Endpoint, Statement, StatementGate } from '../../../src/index.js';
+import type { Endpoint, Statement, StatementGate } from '../../../src/internal.js';
 import { freePorts } from '../../../systems/shared/testing/free-ports.js';
 import { throwawayCertificate } from './certificate.js';
 import { StatementProxy, type ProxiedDatabase } from './proxy.js';

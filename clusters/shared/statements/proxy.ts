@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Endpoint, Protocol, StatementGate, StatementTap } from '../../../src/index.js';
+import type { Endpoint, Protocol, StatementGate, StatementTap } from '../../../src/internal.js';
 import { Connection, type Route } from './connection.js';
 import { DIALECTS } from './dialects.js';
 import { Entrance, type EntranceOptions } from './entrance.js';

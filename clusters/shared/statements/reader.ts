@@ -1,5 +1,5 @@
 /** What the proxy needs from a protocol. A reader only looks at bytes: the proxy keeps, delays and forwards them. */
-import type { Endpoint, Reply, StatementValue } from '../../../src/index.js';
+import type { Endpoint, Reply, StatementValue } from '../../../src/internal.js';
 
 /** The first byte of a connection that begins with TLS. */
 export const TLS_HANDSHAKE = 0x16;

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import type { Endpoint } from '../../../src/index.js';
+import type { Endpoint } from '../../../src/internal.js';
 
 export const SOCKET_OPTIONS = { allowHalfOpen: true, noDelay: true } as const;
 

@@ -1,4 +1,4 @@
-import type { Statement, StatementGate, StatementTap } from '../../../src/index.js';
+import type { Statement, StatementGate, StatementTap } from '../../../src/internal.js';
 import { allOf } from '../async.js';
 import type { Calls, Message } from '../helpers/requests.js';
 import { tapEventSchema, type TAP_REQUESTS, type TapEvent, type TapSetup } from './requests.js';

@@ -1,4 +1,4 @@
-import type { StatementGate } from '../../../src/index.js';
+import type { StatementGate } from '../../../src/internal.js';
 import { allOf } from '../async.js';
 import type { Handlers } from '../helpers/requests.js';
 import { run } from '../helpers/run-tool.js';

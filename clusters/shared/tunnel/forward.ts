@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
-import type { ClusterContext, Endpoint } from '../../../src/index.js';
-import { noteForwarder } from '../../../src/internal.js';
+import { noteForwarder, type ClusterContext, type Endpoint } from '../../../src/internal.js';
 import { SOCKET_OPTIONS, type Multiplexer } from './multiplexer.js';
 
 /** Opens a port on this machine that leads to wherever `target` is at the time of each connection. */

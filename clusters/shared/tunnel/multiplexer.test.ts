@@ -4,7 +4,7 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, expect, it } from 'vitest';
-import type { Endpoint } from '../../../src/index.js';
+import type { Endpoint } from '../../../src/internal.js';
 import { Multiplexer, SOCKET_OPTIONS } from './multiplexer.js';
 
 const servers: Server[] = [];

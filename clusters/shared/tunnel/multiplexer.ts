@@ -1,6 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { whyUnreachable, type Endpoint } from '../../../src/index.js';
-import { stretched } from '../../../src/internal.js';
+import { stretched, whyUnreachable, type Endpoint } from '../../../src/internal.js';
 
 type Message =
   | readonly [id: number, kind: 'open' | 'probe', target: Endpoint]

@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/index.js';
+import type { Random } from '../../../src/internal.js';
 
 /** The machine that a program runs on, as its disk sees it. */
 export interface DiskHost {

@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/index.js';
+import type { Random } from '../../../src/internal.js';
 
 /** A minimum and a maximum. */
 export type Span = readonly [least: number, most: number];

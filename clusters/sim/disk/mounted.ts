@@ -1,4 +1,4 @@
-import type { FileSystem, OpenFile, Random } from '../../../src/index.js';
+import type { FileSystem, OpenFile, Random } from '../../../src/internal.js';
 import type { Life } from './life.js';
 import { drawMs, type DiskModel } from './model.js';
 import { SimOpenFile } from './open-file.js';

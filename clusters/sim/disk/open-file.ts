@@ -1,4 +1,4 @@
-import type { OpenFile, Random } from '../../../src/index.js';
+import type { OpenFile, Random } from '../../../src/internal.js';
 import type { Life } from './life.js';
 import { systemError } from './paths.js';
 import type { SimFile } from './sim-file.js';

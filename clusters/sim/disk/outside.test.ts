@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random, type DiskFault } from '../../../src/index.js';
+import { Random, type DiskFault } from '../../../src/internal.js';
 import { Computer, FOLDER } from './testing/computer.js';
 
 async function content({ disk: { outside } }: Computer): Promise<Readonly<Record<string, string>>> {

@@ -1,4 +1,4 @@
-import { FaultlineError, messageOf, type Disk, type DiskFault, type DiskFile } from '../../../src/index.js';
+import { FaultlineError, messageOf, type Disk, type DiskFault, type DiskFile } from '../../../src/internal.js';
 import { find, folderAt, makeFolder, partsOf, place, systemError } from './paths.js';
 import { SimFile } from './sim-file.js';
 import { SimFolder, type Entry } from './sim-folder.js';

@@ -1,4 +1,4 @@
-import type { Disk, FileSystem, Random } from '../../../src/index.js';
+import type { Disk, FileSystem, Random } from '../../../src/internal.js';
 import { Life, type DiskHost } from './life.js';
 import type { DiskModel } from './model.js';
 import { Mounted, type DiskAct } from './mounted.js';

@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/index.js';
+import type { Random } from '../../../src/internal.js';
 import { Bytes } from './bytes.js';
 import type { DiskModel } from './model.js';
 

@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/index.js';
+import type { Random } from '../../../src/internal.js';
 import { SimFile } from './sim-file.js';
 
 export type Entry = SimFile | SimFolder;

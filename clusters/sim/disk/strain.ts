@@ -1,4 +1,4 @@
-import type { DiskFault, Random } from '../../../src/index.js';
+import type { DiskFault, Random } from '../../../src/internal.js';
 
 /** A full disk has fewer free bytes than this. */
 const SPARE_BYTES = 4096;

@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../../src/index.js';
+import type { TraceEvent } from '../../../src/internal.js';
 import { testClock } from './clock.js';
 import { SimNetwork, type Receiver } from '../network.js';
 import { CALM, type SimSetting } from '../setting.js';

@@ -1,4 +1,4 @@
-import { Random, type Machine, type Simulation, type UnexpectedExit } from '../../../src/index.js';
+import { Random, type Machine, type Simulation, type UnexpectedExit } from '../../../src/internal.js';
 import type { SimClock } from '../clock.js';
 import { testClock } from './clock.js';
 import { DISK_MODEL, SimDisk } from '../disk/index.js';

@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { userInfo } from 'node:os';
-import { FaultlineError } from '../../../src/index.js';
+import { FaultlineError } from '../../../src/internal.js';
 
 /** A host as given in `--hosts`. */
 export interface HostAddress {

@@ -5,7 +5,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { HostAccess } from '../../../src/index.js';
+import type { HostAccess } from '../../../src/internal.js';
 import { parseAddress } from './address.js';
 import { credentialsOf } from './connect.js';
 import { Host } from './host.js';

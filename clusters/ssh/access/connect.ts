@@ -2,8 +2,15 @@ import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Ssh2 from 'ssh2';
 import type { Client, ConnectConfig, ServerHostKeyAlgorithm } from 'ssh2';
-import { FaultlineError, messageOf, type HostAccess } from '../../../src/index.js';
-import { asControl, shellWord, stretched, timeoutHint } from '../../../src/internal.js';
+import {
+  asControl,
+  FaultlineError,
+  messageOf,
+  shellWord,
+  stretched,
+  timeoutHint,
+  type HostAccess,
+} from '../../../src/internal.js';
 import { describeAddress, parseAddress, type HostAddress } from './address.js';
 import { identities, type Identity } from './identities.js';
 import { SharedJump } from './jump.js';

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import type { Pack } from 'tar-stream';
-import { FaultlineError, messageOf, type ExecResult } from '../../../src/index.js';
+import { FaultlineError, messageOf, type ExecResult } from '../../../src/internal.js';
 import { unpack } from '../../shared/disks/archive.js';
 import { packPath } from '../../shared/disks/pack-path.js';
 import { inTime } from './connect.js';

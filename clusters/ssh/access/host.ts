@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import type { Client, ClientChannel } from 'ssh2';
-import { FaultlineError, messageOf, type ExecResult } from '../../../src/index.js';
+import { FaultlineError, messageOf, type ExecResult } from '../../../src/internal.js';
 import { describeAddress, type HostAddress } from './address.js';
 import { connect, type Credentials, inTime } from './connect.js';
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type Ssh2 from 'ssh2';
 import type { AnyAuthMethod, BaseAgent, ParsedKey } from 'ssh2';
-import { FaultlineError, messageOf } from '../../../src/index.js';
+import { FaultlineError, messageOf } from '../../../src/internal.js';
 import { orTimeout } from '../../shared/async.js';
 import { readOrEmpty } from '../../shared/fallback.js';
 import { fingerprint } from './known-hosts.js';

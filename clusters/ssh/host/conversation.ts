@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 import type { Socket } from 'node:net';
-import { FaultlineError, messageOf } from '../../../src/index.js';
+import { FaultlineError, messageOf } from '../../../src/internal.js';
 import {
   jsonOnOneLine,
   parseMessage,

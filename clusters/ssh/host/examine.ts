@@ -1,7 +1,7 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { cpus, machine, networkInterfaces, release, totalmem, type } from 'node:os';
 import { z } from 'zod';
-import { messageOf, type Support } from '../../../src/index.js';
+import { messageOf, type Support } from '../../../src/internal.js';
 import { run } from '../../shared/helpers/run-tool.js';
 import { rawSocketSupport } from '../../shared/links/means.js';
 import { removeRules, tableNames, trialRules } from '../../shared/links/rules.js';

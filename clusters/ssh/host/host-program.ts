@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { messageOf } from '../../../src/index.js';
+import { messageOf } from '../../../src/internal.js';
 import { attach } from './attach.js';
 import { examine, examineRequestSchema } from './examine.js';
 import { readConfig } from './folder.js';

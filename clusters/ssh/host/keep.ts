@@ -1,6 +1,6 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { FaultlineError, messageOf } from '../../../src/index.js';
+import { FaultlineError, messageOf } from '../../../src/internal.js';
 import { formatName, selfName } from '../../shared/programs/ledger.js';
 import { Conversation } from './conversation.js';
 import { FOLDER, note } from './folder.js';

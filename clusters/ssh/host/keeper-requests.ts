@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { STOP_SIGNALS } from '../../../src/index.js';
+import { STOP_SIGNALS } from '../../../src/internal.js';
 import { FILE_REQUESTS } from '../../shared/disks/remote-files.js';
 import { LINK_REQUESTS, packetTrialSchema } from '../../shared/helpers/agent-requests.js';
 import type { HelperClient } from '../../shared/helpers/helper-client.js';

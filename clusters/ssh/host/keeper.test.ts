@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { realClock, waitUntil } from '../../../src/index.js';
+import { realClock, waitUntil } from '../../../src/internal.js';
 import { findProcess } from '../../shared/programs/process-table.js';
 import { Keeper } from './keeper.js';
 

@@ -1,6 +1,6 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { FaultlineError, realClock, type DiskFault } from '../../../src/index.js';
+import { FaultlineError, realClock, type DiskFault } from '../../../src/internal.js';
 import { allOf } from '../../shared/async.js';
 import { findFaketime } from '../../shared/clocks/faketime.js';
 import { fileHandlers } from '../../shared/disks/remote-files.js';

@@ -108,12 +108,12 @@ export function deviceOf(address: string): string {
 
 /**
  * The runs of any user that have a live link agent in this network namespace. This uses command lines, which are
- * world-readable, unlike folders and environments. Earlier versions call the agent `docker-agent.js`.
+ * world-readable, unlike folders and environments.
  */
 function runsAtWork(): readonly string[] {
   const ourNetwork = networkOf('self');
   return listProcesses().flatMap(({ pid }) => {
-    const [, runId] = /(?:link|docker)-agent\.js \{"runId":"([^"]*)"/.exec(commandOf(pid)) ?? [];
+    const [, runId] = /link-agent\.js \{"runId":"([^"]*)"/.exec(commandOf(pid)) ?? [];
     return runId === undefined || (networkOf(pid) ?? ourNetwork) !== ourNetwork ? [] : [runId];
   });
 }

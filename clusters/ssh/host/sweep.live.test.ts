@@ -81,15 +81,12 @@ describe.skipIf(process.platform !== 'linux')('a run on a host', () => {
     }
   });
 
-  it.skipIf(spawnSync('nft', ['list', 'tables']).status !== 0).each([
-    ['this version', 'link-agent.js'],
-    ['an earlier version', 'docker-agent.js'],
-  ])(
-    'keeps its packet rules only while the link agent of %s is alive, even if its folder is inaccessible',
-    async (_version, program) => {
+  it.skipIf(spawnSync('nft', ['list', 'tables']).status !== 0)(
+    'keeps its packet rules only while the link agent is alive, even if its folder is inaccessible',
+    async () => {
       const { links } = tableNames(runId);
       spawnSync('nft', ['add', 'table', 'inet', links]);
-      const agent = spawn('sleep', ['60'], { stdio: 'ignore', argv0: `node ${program} {"runId":"${runId}"}` });
+      const agent = spawn('sleep', ['60'], { stdio: 'ignore', argv0: `node link-agent.js {"runId":"${runId}"}` });
       try {
         rmSync(folder, { recursive: true });
         expect(await sweep({ dryRun: true, runId })).toEqual({ removed: [], failed: [] });

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { messageOf, realClock, waitUntil } from '../../../src/index.js';
+import { messageOf, realClock, waitUntil } from '../../../src/internal.js';
 import { cleanProcesses, forgetEnded } from '../../shared/programs/clean.js';
 import { FOLDER, keeperState, readConfig } from './folder.js';
 import { deviceOf, removeLeft } from './links-left.js';

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { REMOTE_NODES } from '../../../src/control/ownership.js';
 import { DEPLOYMENT_KEYS } from '../../../src/options/deployment-options.js';
 import { requireConsent } from '../../../targets/consent.js';
 import { loadUserCode } from '../../open/open-target.js';
@@ -53,9 +54,11 @@ function unstartedPlan(options: Draft['options'], target: Target | undefined): S
     format: 1,
     ...planFields(withDefaults({ ...options, system, cluster, nodes: 1, time: 0, livenessBound: 0 })),
     unstarted: true,
+    ownership: REMOTE_NODES,
     systemOptions: {},
     workload: '',
     nemeses: [],
+    nemesisTraits: {},
     concurrency: 1,
     command: runCommand(options, target?.impliedOptions),
   };

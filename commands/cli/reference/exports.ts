@@ -17,21 +17,18 @@ import { code, definitions, table, type Blocks } from './markdown.js';
 
 const APP_TYPES = 'src/plugin/app-tests';
 
-/** The exports of a client file that are recognized by their form, so that no schema lists them. */
+/** The exports of a client file that are neither operations nor settings. */
 const OTHER_EXPORTS = {
   'connect(node)': "Opens one client's connection. Without it, `db` is the node.",
   'close(db)': 'Closes that connection.',
   'setup(db)': 'Runs once before the load. It must also work if its tables already exist.',
-  'create(db, key)': 'In the group `queue` or `log`, creates a queue or a partition.',
+  'create(db, key)': 'For the workloads `queue` and `log`, creates a queue or a partition.',
   'remove(db, key)': 'Deletes each key after the run.',
   'status(node)': "Returns [the node's role and term](plugins.md#status). It may throw while the node is down.",
   'compact(node)': 'Makes the node take a snapshot and discard its log.',
   'transfer(leader, to)': 'Asks the leader to hand over. It may ignore `to`, and needs `status` or `primary`.',
   members: '[Removes and adds members](#members).',
   admin: 'The result of `defineAdmin`: calls that run during the load, such as moving a shard.',
-  tiers: "The tiers and their services, which all become nodes: `{ gateway: ['s3a', 's3b'] }`.",
-  operations: 'The names of the operations that the program of `command` knows.',
-  extraSteps: "With `['pause']`, `txn` also gets the step `['pause', null, ms]`, and must then wait that long.",
 };
 
 const TIME_LIMITS_MS = {
@@ -54,6 +51,8 @@ function clientFileBlocks(): Blocks {
     '[Your own system](../guide/your-own-system.md) explains how to write a file for `--client`. A program in ' +
       '[another language](../guide/other-languages.md) has the same exports. For a known database, ' +
       'a file may leave out the operations, and faultline then keeps its built-in client.',
+    'The names in this section are reserved. An export that has one of them and the wrong shape is an error, so do ' +
+      'not export a helper by such a name.',
     '### Operations',
     'A workload is available if the file exports its operations. `db` is the result of `connect`, and the last ' +
       'argument of every function is an `AbortSignal`. [Workloads](workloads.md#workloads) describes the results.',

@@ -31,7 +31,7 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
   ready:
     '`(node, run, signal)` checks that a node answers, and throws if it does not. faultline retries it until it ' +
     'succeeds. By default, a node is ready when its first port accepts connections.',
-  client: 'Required. An object with the fields below, or the result of `defineCommandClient`.',
+  client: 'Required. An object with the fields below.',
   options:
     "The system's options with their defaults, such as `{ fsync: true }`, or a zod schema. An array lists " +
     'the allowed values, of which the first is the default. Set an option with ' +

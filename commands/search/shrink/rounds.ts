@@ -57,9 +57,9 @@ export function timedRounds({ rounds = [] }: StoredPlan, history: History): read
   const turns = turnsIn(history);
   const isProbe = ({ sequence }: Turn | Round): boolean => sequence === PROBE;
   const otherTurns = turns.filter((turn) => !isProbe(turn));
-  const otherRounds = rounds.filter((round) => !isProbe(round));
+  const listed = rounds.filter((round) => !isProbe(round) && round.family === undefined);
   const isList = rounds[0]?.family === undefined;
-  const others = isList ? matched(otherRounds, otherTurns) : otherTurns.flatMap((turn) => pinned(rounds, turn) ?? []);
+  const others = isList ? matched(listed, otherTurns) : otherTurns.flatMap((turn) => pinned(rounds, turn) ?? []);
   // If the system names no leader, the probe is played several times, between the other rounds.
   const probeMs = turns.filter(isProbe).reduce((sum, { ms }) => sum + ms, 0);
   const probe = rounds.find(isProbe);

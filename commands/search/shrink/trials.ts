@@ -3,7 +3,7 @@ import type { Failure, RunSummary } from '../summary.js';
 
 /** Whether a run is invalid for the same reason: the same checker found the same kind of anomaly or log line. */
 export function failsLike({ kind, checker, anomaly, line }: Failure, run: RunSummary): boolean {
-  // Older runs do not store the lines of their findings.
+  // If the finding quotes no line, any line will do.
   const hasSameLine = line === undefined || run.line === line;
   const isSameFinding = run.checker === checker && run.anomaly === anomaly && hasSameLine;
   return run.verdict === 'invalid' && run.kind === kind && isSameFinding;

@@ -1,3 +1,5 @@
+import { OWN_NODES } from '../../../src/control/ownership.js';
+import { USUAL_TRAITS } from '../../../src/history/harm.js';
 import { simProvider } from '../../../clusters/sim/index.js';
 import type { StoredPlan } from '../../../runner/store/schema.js';
 
@@ -12,8 +14,10 @@ export function calmPlan(
     systemOptions: {},
     bugs: [],
     cluster: 'sim',
+    ownership: OWN_NODES,
     nodes: 5,
     nemeses: [],
+    nemesisTraits: USUAL_TRAITS,
     timeMs: 500,
     concurrency: 10,
     rate: 100,

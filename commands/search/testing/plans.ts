@@ -1,3 +1,5 @@
+import { OWN_NODES } from '../../../src/control/ownership.js';
+import { USUAL_TRAITS } from '../../../src/history/harm.js';
 import { ordinaryNemeses } from '../../../runner/run/plan/nemeses.js';
 import type { StoredPlan } from '../../../runner/store/schema.js';
 import type { RunSummary } from '../summary.js';
@@ -12,9 +14,11 @@ export function basePlan(seed: number): StoredPlan {
     systemOptions: {},
     bugs: [],
     cluster: 'sim',
+    ownership: OWN_NODES,
     nodes: 5,
     workload: 'register',
     nemeses: ordinaryNemeses().map(({ name }) => name),
+    nemesisTraits: USUAL_TRAITS,
     timeMs: 30_000,
     concurrency: 10,
     rate: 100,

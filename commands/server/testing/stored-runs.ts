@@ -1,5 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { OWN_NODES } from '../../../src/control/ownership.js';
+import { USUAL_TRAITS } from '../../../src/history/harm.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { Random } from '../../../src/random/random.js';
 import { writeRecord, type BatchRecord } from '../../../runner/store/batch-record.js';
@@ -122,9 +124,11 @@ function planOf(suite: string, test: Omit<(typeof ENTRIES)[number], 'entry'>, ra
     systemOptions: {},
     bugs: [],
     cluster: 'local',
+    ownership: OWN_NODES,
     nodes: 5,
     workload,
     nemeses: [...nemeses],
+    nemesisTraits: USUAL_TRAITS,
     timeMs: 30_000,
     concurrency: 10,
     rate: 100,
@@ -185,6 +189,7 @@ function resultsOf(runId: string, random: Random, night: number): StoredResults 
       okOtherwise: 0.99,
       recoveryMs: kind === 'liveness' ? null : 200 + random.int(900),
     },
+    livenessBoundMs: 15_000,
     events: ok * 2 + 200,
     faults: [
       {

@@ -19,7 +19,7 @@ const MAX_FIGURES = 240;
 export function planSection(plan: StoredPlan, run: StoredRun, results: StoredResults): Markup {
   const rate = plan.rate === 0 ? 'as fast as possible' : `${plan.rate} operations per second`;
   const bursts = results.bursts === undefined ? '' : `, and more in ${plural(results.bursts.count, 'burst')}`;
-  const boundMs = results.livenessBoundMs ?? plan.livenessBoundMs;
+  const boundMs = results.livenessBoundMs;
   const ofSystem = [
     ['system options', JSON.stringify(plan.systemOptions)],
     ['bugs enabled', plan.bugs.join(', ') || 'none'],

@@ -1,3 +1,5 @@
+import { OWN_NODES } from '../../../src/control/ownership.js';
+import { USUAL_TRAITS } from '../../../src/history/harm.js';
 import type { Op } from '../../../src/history/op.js';
 import { Random } from '../../../src/random/random.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
@@ -202,9 +204,11 @@ function planOf({ seed, hostile }: SyntheticRun): StoredPlan {
     systemOptions: hostile === undefined ? {} : { note: hostile },
     bugs: hostile === undefined ? [] : [hostile],
     cluster: 'local',
+    ownership: OWN_NODES,
     nodes: NODES.length,
     workload: 'register',
     nemeses: ['partition', 'kill', 'pause', 'slow'],
+    nemesisTraits: USUAL_TRAITS,
     timeMs: SECONDS * 1000,
     concurrency: CLIENTS,
     rate: 100,
@@ -266,6 +270,7 @@ function resultsOf({ verdict = 'valid', hostile }: SyntheticRun, ops: readonly O
       p99Ms: 45.6,
       maxMs: 1234,
     })),
+    livenessBoundMs: 10_000,
     events: ops.length,
     faults: [
       {

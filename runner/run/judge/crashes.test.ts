@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { TRAITS_OF_OLD_RUNS } from '../../../src/history/harm.js';
+import { USUAL_TRAITS } from '../../../src/history/harm.js';
 import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { CheckContext } from '../../../src/plugin/checker.js';
@@ -10,7 +10,7 @@ import { crashCheckers } from './crashes.js';
 type Event = Omit<Op, 'index'>;
 
 const { plan } = syntheticRun({ seed: 1, operations: 10 });
-const nemesisTraits = { ...TRAITS_OF_OLD_RUNS, abandon: { needs: [], hitsClients: true } };
+const nemesisTraits = { ...USUAL_TRAITS, abandon: { needs: [], hitsClients: true } };
 const OLD_PLAN = { ...plan, nodes: 3, nemesisTraits } as StoredPlan;
 const LOAD: Event = { time: 1e9, process: 'runner', type: 'info', f: 'phase', value: 'load' };
 

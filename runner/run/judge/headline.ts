@@ -12,7 +12,7 @@ import { defined } from '../../shared/defined.js';
 import { briefOf } from '../../shared/findings.js';
 import { resultAnswer } from '../../shared/result-answer.js';
 import { plural } from '../../shared/text.js';
-import { ownershipIn, type Plan, type StoredAnomaly } from '../../store/schema.js';
+import type { Plan, StoredAnomaly } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import { goneIn } from '../record/gone-servers.js';
 import { alsoStuck } from './also-stuck.js';
@@ -57,7 +57,7 @@ export async function headlineOf(plan: Plan, evidence: Evidence, deadline?: Dead
     const headline = await invalidHeadline(plan, { ...evidence, abandonment }, gone, deadline);
     return withEmptiedTmpfs(headline, plan, evidence);
   }
-  const hasOwnNodes = ownershipIn(plan).processes !== 'out-of-reach';
+  const hasOwnNodes = plan.ownership.processes !== 'out-of-reach';
   if (gone !== undefined) return { headline: briefOf({ message: `${gone}.` }), ...(hasOwnNodes ? KILLED : GONE) };
   const wasCutShortInVain = results.shortenedToMs !== undefined && results.kind !== 'safety';
   return wasCutShortInVain ? CUT_SHORT : unknownHeadline(plan, evidence);
@@ -93,7 +93,7 @@ function validSentence({ promise, workload }: Plan, { results }: Evidence): stri
 /** Says what this way of testing has left out. */
 function validAdvice(plan: Plan, { results }: Evidence): string | undefined {
   const { system, world } = plan;
-  if (ownershipIn(plan).processes === 'out-of-reach') {
+  if (plan.ownership.processes === 'out-of-reach') {
     const lack = results.faults.length === 0 ? 'No faults were injected' : 'No fault hit the nodes';
     return `${lack}. To test under faults, use --compose or --attach.`;
   }

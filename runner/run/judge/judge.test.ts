@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { OWN_NODES } from '../../../src/control/ownership.js';
+import { USUAL_TRAITS } from '../../../src/history/harm.js';
 import { History } from '../../../src/history/history.js';
 import { EXIT } from '../../../src/errors.js';
 import type { Op } from '../../../src/history/op.js';
@@ -16,9 +18,11 @@ const PLAN: StoredPlan = {
   systemOptions: {},
   bugs: [],
   cluster: 'local',
+  ownership: OWN_NODES,
   nodes: 1,
   workload: 'register',
   nemeses: [],
+  nemesisTraits: USUAL_TRAITS,
   timeMs: 1000,
   concurrency: 1,
   rate: 10,

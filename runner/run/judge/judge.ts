@@ -87,7 +87,8 @@ export async function judgeRun(
 ): Promise<StoredResults> {
   const clock = realClock();
   const checked = await runCheckers(target, plan, recorded, facts, limits);
-  if (checked === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs), proofsIn(recorded.notes, plan));
+  if (checked === undefined)
+    return unjudgedRun(plan, facts, outOfTime(limits.timeLimitMs), proofsIn(recorded.notes, plan));
   const results = {
     ...resultsOf(target, plan, facts, checked, limits.deadline),
     checkMs: Math.round(clock.now() / NS_PER_MS),
@@ -271,6 +272,7 @@ function checkWarnings(
 
 /** The results of a run whose checkers had no time to begin. */
 export function unjudgedRun(
+  { livenessBoundMs }: Plan,
   { runId, nodes, troubles, interrupted, durationMs }: RunOutcome & Pick<RunFacts, 'runId' | 'durationMs'>,
   result: CheckResult,
   proofs: readonly Proof[] = [],
@@ -287,6 +289,7 @@ export function unjudgedRun(
     kind: 'safety',
     checkers: [checker],
     operations: [],
+    livenessBoundMs,
     events: 0,
     faults: [],
     leaderChanges: 0,

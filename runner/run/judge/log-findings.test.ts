@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { TRAITS_OF_OLD_RUNS } from '../../../src/history/harm.js';
+import { USUAL_TRAITS } from '../../../src/history/harm.js';
 import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { CheckContext, CheckResult } from '../../../src/plugin/checker.js';
@@ -19,7 +19,7 @@ type Event = Omit<Op, 'index'>;
 /** Text that n1 logs at a second of the run. The load lasts from 1 to 60. */
 type Written = readonly [s: number, text: string];
 
-const PLAN = { ...syntheticRun({ seed: 1, operations: 10 }).plan, nodes: 3, nemesisTraits: TRAITS_OF_OLD_RUNS };
+const PLAN = { ...syntheticRun({ seed: 1, operations: 10 }).plan, nodes: 3, nemesisTraits: USUAL_TRAITS };
 const PATTERNS: LogPatterns = { logPatterns: [/^panic: /, /corrupt/, /Aborted/] };
 const PANIC = 'panic: nil map\n';
 const CORRUPT = 'page 7 is corrupt\n';
@@ -191,7 +191,7 @@ describe('patterns', () => {
   });
 
   it('are not searched for in a run whose plan has none', () => {
-    expect(logCheckers(PLAN as StoredPlan, OWN_TRAITS, {})).toEqual([]);
+    expect(logCheckers(PLAN, OWN_TRAITS, {})).toEqual([]);
   });
 });
 

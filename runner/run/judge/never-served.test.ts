@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { History, type CheckContext, type Checker, type Op } from '../../../src/index.js';
+import { History, type CheckContext, type Checker, type Op } from '../../../src/internal.js';
 import { unlessNeverServed } from './never-served.js';
 
 const stuck: Checker = {

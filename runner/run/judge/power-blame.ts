@@ -63,7 +63,7 @@ function wasIdle(damage: Damage, since: number): boolean {
   return (damage.cut.lastChanged.get(path) ?? Infinity) < since;
 }
 
-/** Older runs recorded only the syncs of the files that lost writes. */
+/** Without a record of the durable files, only the syncs of the files that lost writes are known. */
 function savedSince(time: number, cut: NodeCut): readonly SavedFile[] {
   const durable = cut.durable ?? cut.files.map(({ path, synced = -Infinity }) => ({ path, time: synced, numbers: [] }));
   return durable.filter((file) => file.time >= time).map((file) => ({ ...file, cut }));

@@ -63,7 +63,7 @@ export class TermExcuses {
       this.#keep({ why: NOT_DURABLE, nodes: [restarted] });
     const nemesis = nemesisIn(op);
     if (nemesis === undefined) return;
-    const needs = this.setting.nemesisTraits?.[nemesis]?.needs ?? [];
+    const needs = this.setting.nemesisTraits[nemesis]?.needs ?? [];
     if (needs.includes('membership')) this.#followMembers(nemesis, op);
     const excuse = op.f === 'start' ? this.#excuseFor(nemesis, needs) : undefined;
     if (excuse === undefined) return;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { TRAITS_OF_OLD_RUNS } from '../../../src/history/harm.js';
+import { USUAL_TRAITS } from '../../../src/history/harm.js';
 import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { CheckContext, Checker } from '../../../src/plugin/checker.js';
@@ -31,7 +31,10 @@ function fault(nemesis: string, more: object = {}): readonly [Event, Event, Even
 async function check(events: readonly Event[], promises: Promises = {}, more = {}) {
   const ops = events.map((event, index) => ({ ...event, index, time: (index + 1) * 1e9 }));
   const oneLeaderPerTerm = { durable: true, survivesPower: true, detectsDataLoss: true, ...promises };
-  const plan = { oneLeaderPerTerm, nemesisTraits: TRAITS_OF_OLD_RUNS, ...more } as Pick<StoredPlan, 'oneLeaderPerTerm'>;
+  const plan = { oneLeaderPerTerm, nemesisTraits: USUAL_TRAITS, ...more } as Pick<
+    StoredPlan,
+    'oneLeaderPerTerm' | 'nemesisTraits'
+  >;
   const { traits } = outlineOf(more);
   const checker = termCheckers(plan, traits, ops)[0] as Checker;
   const result = await checker.check(History.from(ops), {} as CheckContext);
@@ -73,7 +76,7 @@ it('does not pass a history without a claim, and leaves a plan without the decla
     valid: 'unknown',
     judges: 'coverage',
   });
-  expect(termCheckers({}, OWN_TRAITS, [])).toEqual([]);
+  expect(termCheckers({ nemesisTraits: {} }, OWN_TRAITS, [])).toEqual([]);
 });
 
 describe('a fault that lets a correct node forget its vote', () => {

@@ -9,7 +9,7 @@ import { resultAnswer } from '../../shared/result-answer.js';
 import { andList, capitalized, formatDuration } from '../../shared/text.js';
 import { faultNames } from '../../store/fault-names.js';
 import { expectedLoadMs } from '../../store/round-length.js';
-import { ownershipIn, type Plan, type StoredAnomaly, type StoredChecker } from '../../store/schema.js';
+import type { Plan, StoredAnomaly, StoredChecker } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import type { Remedies } from '../target-traits.js';
 import { ADMIN_UNTESTED } from './admin-calls.js';
@@ -140,7 +140,7 @@ function remedyFor(finding: StoredAnomaly | undefined, plan: Plan, remedies: Rem
   if (gap === 'past-links' && finding?.advice !== undefined) return remedies.useLinks(plan, finding.advice);
   const isWithoutFaults = faultCount === 0 && plan.nemeses.length === 0;
   const pointsToAdapter = isWithoutFaults || ADAPTER_FINDINGS.includes(gap ?? '');
-  if (pointsToAdapter && ownershipIn(plan).processes !== 'borrowed') return remedies.checkClient(plan);
+  if (pointsToAdapter && plan.ownership.processes !== 'borrowed') return remedies.checkClient(plan);
   if (gap === 'fault-impossible') return remedyForObstacle(finding?.message ?? '', plan);
   if (gap === 'no-effect' && finding?.advice !== undefined)
     return `${finding.advice} If that may be chance, repeat the run with ${longerTime(plan)}.`;

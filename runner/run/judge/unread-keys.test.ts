@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { asRefusal } from '../../../src/history/answered.js';
 import { UNREAD } from '../../../src/history/notes.js';
-import { History, type CheckContext, type Op, type OpError } from '../../../src/index.js';
+import { History, type CheckContext, type Op, type OpError } from '../../../src/internal.js';
 import { unreadCheckers } from './unread-keys.js';
 
 it.each<[OpError, string]>([

@@ -55,7 +55,7 @@ export class Upsets {
 
   constructor(plan: Plan, history: AnalyzedHistory) {
     const { nemesisTraits } = plan;
-    const faults = history.faults.filter(({ nemesis }) => nemesisTraits?.[nemesis]?.hitsClients !== true);
+    const faults = history.faults.filter(({ nemesis }) => nemesisTraits[nemesis]?.hitsClients !== true);
     const upsets = [...faults.map((fault) => upsetOf(fault, plan, history)), ...besidesFaults(history)];
     const exits = history.notes.flatMap((op) => {
       const note = exitNote(op);
@@ -121,7 +121,7 @@ export class Upsets {
 
 function upsetOf(fault: RecordedFault, { nemesisTraits }: Plan, history: AnalyzedHistory): Upset {
   const { nemesis, harm, targets, to, race } = fault;
-  const needs = nemesisTraits?.[nemesis]?.needs ?? [];
+  const needs = nemesisTraits[nemesis]?.needs ?? [];
   const [, losses] = LOSSES.find(([capability]) => needs.includes(capability)) ?? [];
   const takes = harm.part === 'links' ? (['peers'] as const) : losses;
   const span = { from: history.onsetOf(fault), to, takes: race === undefined ? takes : undefined };

@@ -21,10 +21,12 @@ it('adds all calls to a default run, and changes nothing else', () => {
   expect(partsOf(planWith()).nemeses.at(-1)?.name).toBe('admin');
 });
 
-it('ignores a member admin that is not wrapped', () => {
-  const options = adapter({ admin: { reshard: () => 'moved' } });
-  expect(planRun(options, 1, 0).admin).toBeUndefined();
-  expect(() => planRun({ ...options, nemesis: ['admin'] }, 1, 0)).toThrow(/mydb offers no administrative calls/);
+it.each(['root', { reshard: () => 'moved' }, { calls: {} }])('refuses the member admin: %o', (unwrapped) => {
+  expect(() => adapter({ admin: unwrapped })).toThrow(/admin.*expected the result of defineAdmin/);
+});
+
+it('refuses --nemesis admin for a system without calls', () => {
+  expect(() => planRun({ ...adapter(), nemesis: ['admin'] }, 1, 0)).toThrow(/mydb offers no administrative calls/);
 });
 
 it.each([

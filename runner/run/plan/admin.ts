@@ -3,7 +3,7 @@ import type { Deployment } from '../../../src/control/deployment.js';
 import type { ClusterProvider } from '../../../src/control/provider.js';
 import { ADMIN } from '../../../src/history/admin.js';
 import { usageError } from '../../../src/options/option-spec.js';
-import { adminCallsOf, isAdmin } from '../../../src/plugin/admin.js';
+import { adminCallsOf } from '../../../src/plugin/admin.js';
 import type { System } from '../../../src/plugin/system.js';
 import { hasBuiltInAdmin, namesAdmin } from '../../registry/built-ins.js';
 import { ownershipOn } from '../../registry/cluster-facts.js';
@@ -46,12 +46,9 @@ export function withoutAdmin(words: readonly string[]): readonly string[] {
   return others.length === 0 ? ['none'] : others;
 }
 
-function notOffered({ name, admin }: System): Error {
-  const isUnwrapped = admin !== undefined && !isAdmin(admin);
+function notOffered({ name }: System): Error {
   return usageError(
     `--nemesis admin: ${name} offers no administrative calls`,
-    isUnwrapped
-      ? 'Its member admin does not come from defineAdmin. Wrap the calls: admin: defineAdmin({ ... }).'
-      : "Define them in a client file or an adapter: export const admin = defineAdmin({ ... }), from 'faultline'.",
+    "Define them in a client file or an adapter: export const admin = defineAdmin({ ... }), from 'faultline'.",
   );
 }

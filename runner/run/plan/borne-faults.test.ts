@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { CAPABILITIES, CLIENT_LINKS } from '../../../src/control/capability.js';
+import { CAPABILITIES } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { partsOf, planRun, useCode } from '../../../tests/implied-target.js';
 import { standInsFor } from '../../../targets/client-file/program/stand-ins.js';
@@ -28,7 +28,7 @@ async function clientWith(source: string): Promise<string> {
 }
 
 function hostOf(provider: string): HostReport {
-  const offered = [...Object.keys(CAPABILITIES), CLIENT_LINKS].filter((name) => !/membership|transfer/.test(name));
+  const offered = Object.keys(CAPABILITIES).filter((name) => !/membership|transfer/.test(name));
   const support = { ok: true, by: 'a test', holds: true, hitsMessages: true };
   return { provider, facts: [], capabilities: new Map(offered.map((name) => [name, support])) } as HostReport;
 }
@@ -65,12 +65,12 @@ describe.each([
   ['its own nodes', (source: string) => onOwnNodes(source)],
   ['a copy', (source: string) => inCopy(source)],
 ])('a client file on %s', (_, planWith) => {
-  it.each(['kill/all', 'kill all'])('does not get the unbearable kind "%s"', async (fault) => {
+  it('does not get an unbearable kind', async () => {
     expect(faultsIn(await planWith(''))).toContain('kill/all');
-    const plan = await planWith(`export const unbearable = { '${fault}': 'it forgets' };`);
+    const plan = await planWith("export const unbearable = { 'kill/all': 'it forgets' };");
     expect(faultsIn(plan)).toContain('kill/one');
     expect(faultsIn(plan)).not.toContain('kill/all');
-    expect(partsOf(plan).system.unbearable).toHaveProperty('kill all');
+    expect(partsOf(plan).system.unbearable).toHaveProperty('kill/all');
   });
 
   it.each(['unbearable', 'onlyIfNamed'])('gets nothing like a partition if that is in %s', async (setting) => {
@@ -108,12 +108,12 @@ describe('the faults that destroy the files of its own nodes', () => {
     const plan = await onOwnNodes('');
     expect(plan.nemeses).toContain('disk');
     expect(faultsIn(plan).join()).not.toMatch(/bit-flip|truncate|lost-directory/);
-    expect(skippedIn(plan)).toEqual(['disk bit-flip', 'disk truncate', 'disk lost-directory']);
+    expect(skippedIn(plan)).toEqual(['disk/bit-flip', 'disk/truncate', 'disk/lost-directory']);
   });
 
   it('run if their kind is named, also when the run is repeated', async () => {
     const plan = await onOwnNodes('', { nemesis: ['disk', 'disk/truncate'], schedule: ['independent'] });
-    expect(skippedIn(plan)).toEqual(['disk bit-flip', 'disk lost-directory']);
+    expect(skippedIn(plan)).toEqual(['disk/bit-flip', 'disk/lost-directory']);
     expect(plan.command).toContain('--nemesis disk,disk/truncate ');
   });
 
@@ -184,21 +184,22 @@ it('does not wait for a timeout of minutes without partitions, but allows it for
 it('adds to what a known database does not bear', async () => {
   const etcd = { name: 'etcd', summary: '', settings: { electionMs: 1000 } };
   const { system } = partsOf(await inCopy("export const unbearable = { 'kill/all': 'no' };", etcd));
-  expect(Object.keys(system.unbearable ?? {})).toEqual(expect.arrayContaining(['disk lost-directory', 'kill all']));
+  expect(Object.keys(system.unbearable ?? {})).toEqual(expect.arrayContaining(['disk/lost-directory', 'kill/all']));
 });
 
 it('takes the faults of a program, whose helper may have flattened them', () => {
   const settings = { 'unbearable.disk/truncate': 'no checksums', only_if_named: { clock: 'leases' } };
   const exports = standInsFor({} as Program, { functions: { read: 2, write: 3 }, settings });
   expect(readExports('client.py', exports).traits).toEqual({
-    unbearable: { 'disk truncate': 'no checksums' },
+    unbearable: { 'disk/truncate': 'no checksums' },
     onlyIfNamed: { clock: 'leases' },
   });
 });
 
 it.each([
   ["unbearable = { partitions: 'no' }", 'unknown fault in unbearable "partitions". Did you mean partition?'],
-  ["unbearable = { 'disk truncat': 'no' }", 'Did you mean disk/truncate?'],
+  ["unbearable = { 'disk/truncat': 'no' }", 'Did you mean disk/truncate?'],
+  ["unbearable = { 'disk truncate': 'no' }", 'Did you mean disk/truncate?'],
   ["unbearable = { 'bit-flip': 'no' }", 'Did you mean disk/bit-flip?'],
   ["unbearable = ['partition']", 'unbearable cannot be'],
   ["onlyIfNamed = { 'kill/all': 'no' }", '"kill/all" is a kind'],

@@ -60,7 +60,7 @@ it.each<[object, Partial<TestOptions>, boolean[]]>([
   [{}, { nemesis: ['kill'] }, []],
   [{}, { crashPoints: 'off' }, []],
   [{}, { schedule: ['crash-points'] }, []],
-  [{ unbearable: { 'disk file-error': 'it ignores errors' } }, {}, []],
+  [{ unbearable: { 'disk/file-error': 'it ignores errors' } }, {}, []],
   [{ onlyIfNamed: { kill: 'it keeps nothing' } }, {}, []],
 ])('gives %j with %j errors at points that evict: %j', (parts, options, evicts) => {
   expect(errorsOf(planOf(parts, options)).map((step) => step.with?.['evicts'])).toEqual(evicts);

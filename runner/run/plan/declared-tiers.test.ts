@@ -35,21 +35,23 @@ describe("an adapter's tiers", () => {
     expect([0, 1, 2].map((thread) => nodeOfThread(run, thread).name)).toEqual(['n5', 'n6', 'n5']);
   });
 
-  it.each([['premium'], [{ name: 'gold' }], [() => 'only']])('are absent with tier: %s', (tier) => {
-    expect(planRun(adapter({ tier }), 1, 0)).toEqual(planRun(adapter(), 1, 0));
+  it('are absent if all nodes are in one', () => {
+    expect(planRun(adapter({ tier: () => 'only' }), 1, 0)).toEqual(planRun(adapter(), 1, 0));
+  });
+
+  it.each([['premium'], [{ name: 'gold' }]])('are refused with tier: %o', (tier) => {
+    expect(() => adapter({ tier })).toThrow(/tier.*expected a function/);
   });
 
   it.each([
-    [() => 3, /for n1, the function tier of mydb returned 3 instead of one word/],
+    [() => 3, /"mydb": tier: for n1, it returned 3 instead of one word/],
     [({ index }: { index: number }) => ['a', 'b'][index], /for n3, .* returned undefined/],
     [() => 'a+b', /returned "a\+b"/],
     [() => ({ name: 'a', clients: false }), /instead of one word or \{ name, hasClients, keepsData \}/],
     [(price: string) => price.trim(), /threw an error: .*trim/],
     [() => Promise.reject(new Error('no')), /must be synchronous/],
-  ])('are ignored with a note if the function may be meant for something else (%#)', (tier, note) => {
-    const { tiersNote, ...plan } = planRun(adapter({ tier }), 1, 0);
-    expect(tiersNote).toMatch(note);
-    expect(plan).toEqual(planRun(adapter(), 1, 0));
+  ])('are refused if the function does not give every node a tier (%#)', (tier, message) => {
+    expect(() => planRun(adapter({ tier }), 1, 0)).toThrow(message);
   });
 
   it('are refused if no node gets clients', () => {

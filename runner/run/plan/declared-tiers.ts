@@ -7,25 +7,22 @@ import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { Plan } from '../../store/schema.js';
 
-export type DeclaredTiers = Pick<Plan, 'tiers' | 'tiersNote'>;
+export type DeclaredTiers = Pick<Plan, 'tiers'>;
 
 /** A name must fit into a word of `--nemesis`. */
 const NAME = z.string().regex(/^[\p{L}\d_][\p{L}\d_.-]*$/u);
 const DRAFT = z.strictObject({ name: NAME, hasClients: z.boolean().optional(), keepsData: z.boolean().optional() });
 const ANSWER = DRAFT.or(NAME.transform((name) => ({ name })));
+const FORM = "Return a name such as 'gateway', or { name, hasClients, keepsData }, for every node.";
 
-/**
- * Returns the tiers of a system on this number of nodes. An older adapter may use the name `tier` for something else,
- * so a function that does not give every node a tier causes only a note. Throws FaultlineError `bad-plugin` (usage) if
- * the tiers cannot work.
- */
+/** Returns the tiers of a system on this number of nodes. Throws FaultlineError `bad-plugin` (usage). */
 export function declaredTiers(system: System, nodes: number, options: unknown): DeclaredTiers {
-  if (typeof system.tier !== 'function') return {};
+  if (system.tier === undefined) return {};
   const members: (TierDraft & { readonly node: string })[] = [];
   for (let index = 0; index < nodes; index++) {
     const node = `n${index + 1}`;
     const answer = ask(() => system.tier?.({ name: node, index }, nodes, options));
-    if (typeof answer === 'string') return { tiersNote: `for ${node}, the function tier of ${system.name} ${answer}` };
+    if (typeof answer === 'string') throw badTiers(system, `for ${node}, it ${answer}`, FORM);
     members.push({ ...answer, node });
   }
   const tiers = [...groupBy(members, ({ name }) => name)].map(([name, drafts]): Tier => ({

@@ -128,7 +128,7 @@ it.each([
   expect(() => chooseNemeses(['request'], table)).toThrow(`it needs to cut or hold single messages, but ${why}`);
 });
 
-it.each([{ onlyIfNamed: { partition: 'it splits' } }, { unbearable: { 'partition halves': 'it splits' } }])(
+it.each([{ onlyIfNamed: { partition: 'it splits' } }, { unbearable: { 'partition/halves': 'it splits' } }])(
   'neither cuts requests nor jams links by default in a system with %j',
   (parts) => expect(windowsOf(byDefault(adapter(parts)))).toEqual(new Set(['abandoned-calls'])),
 );

@@ -1,5 +1,5 @@
 /** Everything that can keep a fault out of a run, as rules for the fault table. Each source has one function. */
-import { CLIENT_LINKS, type Capability } from '../../../src/control/capability.js';
+import type { Capability } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { Tier } from '../../../src/control/tiers.js';
 import { ABANDON } from '../../../src/history/abandoned.js';
@@ -219,7 +219,7 @@ function unbearableRule(nemesis: Nemesis, { system: { unbearable = {} } }: Circu
 /** The same for single kinds: `power/all` includes `kill/all`, and some races restart nodes. */
 function killingKindRule({ name, kindNeeds }: Nemesis, kind: string, { system }: Circumstances): Rule | undefined {
   const { unbearable = {} } = system;
-  const ofSameKind = KILLING_ALIKE.includes(name) ? unbearable[`kill ${kind}`] : undefined;
+  const ofSameKind = KILLING_ALIKE.includes(name) ? unbearable[`kill/${kind}`] : undefined;
   const ofAnyKill = kindNeeds?.[kind]?.includes('kill') === true ? unbearable['kill'] : undefined;
   const why = ofSameKind ?? ofAnyKill;
   return why === undefined ? undefined : never(`${name}/${kind}`, 'system', { why });
@@ -258,7 +258,7 @@ function fragileLinksRule(nemesis: Nemesis, { system }: Circumstances): Rule | u
   const { name, insideOperations, steers } = nemesis;
   if (!isBuiltInNemesis(name) || harmOf(nemesis).part !== 'links') return undefined;
   const { unbearable = {}, onlyIfNamed = {} } = system;
-  const ofCut = Object.entries(unbearable).find(([fault]) => fault.startsWith('partition '))?.[1];
+  const ofCut = Object.entries(unbearable).find(([fault]) => fault.startsWith('partition/'))?.[1];
   const ofDelay = unbearable['slow'] ?? onlyIfNamed['slow'];
   // A race makes cuts of every shape.
   if (steers === true && ofCut !== undefined) return ifNamed(name, 'system', ofCut);
@@ -277,11 +277,11 @@ function sharedServersRule({ name }: Nemesis, { run }: Circumstances): Rule | un
 
 /** At a node, the connections of the run's clients look like all others. */
 function otherClientsRule({ name, needs }: Nemesis, { run }: Circumstances): Rule | undefined {
-  if (!needs.includes(CLIENT_LINKS)) return undefined;
+  if (!needs.includes('client-links')) return undefined;
   const { processes } = run.ownership ?? ownershipOn(run.cluster);
   if (processes === 'ours') return undefined;
   const reason = { why: 'the nodes may have other clients', remedy: 'Test a private copy with --compose.' };
-  return { ...never(name, 'capability', reason), obstacles: [{ capability: CLIENT_LINKS, ...reason }] };
+  return { ...never(name, 'capability', reason), obstacles: [{ capability: 'client-links', ...reason }] };
 }
 
 /** Only a driver that may resend is worth the time of these faults. */
@@ -334,10 +334,8 @@ function declaredRules(name: string, { system, spared }: Circumstances): readonl
   for (const kind of spared) {
     if (kind.fault.startsWith(`${name}/`)) rules.set(kind.fault, { ...kind, cause: 'deployment' });
   }
-  for (const [key, why] of Object.entries(system.unbearable ?? {})) {
-    if (!key.startsWith(`${name} `)) continue;
-    const fault = `${name}/${key.slice(name.length + 1)}`;
-    rules.set(fault, never(fault, 'system', { why }));
+  for (const [fault, why] of Object.entries(system.unbearable ?? {})) {
+    if (fault.startsWith(`${name}/`)) rules.set(fault, never(fault, 'system', { why }));
   }
   return [...rules.values()];
 }
@@ -359,7 +357,7 @@ function fileErrorRule(name: string, circumstances: Circumstances): Rule | undef
   if (obstacle !== undefined) return never(FILE_ERROR, 'layer', obstacle);
   // It brings the same errors as these kinds.
   const { unbearable = {} } = circumstances.system;
-  const why = unbearable['disk full-disk'] ?? unbearable['disk fsync-error'];
+  const why = unbearable['disk/full-disk'] ?? unbearable['disk/fsync-error'];
   return why === undefined ? undefined : never(FILE_ERROR, 'system', { why });
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CAPABILITIES, CLIENT_LINKS, type Capability } from '../../../src/control/capability.js';
+import { CAPABILITIES, type Capability } from '../../../src/control/capability.js';
 import type { HostReport, Support } from '../../../src/control/host-report.js';
 import { defineSystem } from '../../../src/plugin/define-system.js';
 import { subjectOf } from '../../../tests/implied-target.js';
@@ -29,7 +29,7 @@ interface Changes {
 }
 
 function hostWith(changes: Changes['host'] = {}): HostReport {
-  const names = [...(Object.keys(CAPABILITIES) as Capability[]), CLIENT_LINKS];
+  const names = Object.keys(CAPABILITIES) as Capability[];
   return { provider: 'docker', facts: [], capabilities: new Map(names.map((name) => [name, changes[name] ?? YES])) };
 }
 
@@ -75,7 +75,7 @@ describe('the row of', () => {
     ['kill', { system: { durable: false } }, 'never (capability): mydb loses its data'],
     ['kill', { host: { kill: NO } }, 'never (capability): it is not installed'],
     ['kill', { host: { kill: NO }, system: { capabilities: ['kill'] } }, 'default'],
-    ['kill/all', { system: { unbearable: { 'kill all': 'it cannot restart' } } }, 'never (system): it cannot restart'],
+    ['kill/all', { system: { unbearable: { 'kill/all': 'it cannot restart' } } }, 'never (system): it cannot restart'],
     ['kill/all', { system: { onlyIfNamed: { kill: 'it forgets' } } }, 'default'],
 
     ['partition', { run: { nodes: 1 } }, 'never (nodes): it needs 2 nodes, but the run has 1'],
@@ -93,7 +93,7 @@ describe('the row of', () => {
 
     ['disk', { run: EVENTUAL, system: LEADERLESS }, 'if named (eventual)'],
     ['disk', { run: EVENTUAL }, 'default'],
-    ['disk', { run: EVENTUAL, system: { ...LEADERLESS, unbearable: { 'disk lost-directory': 'no' } } }, 'default'],
+    ['disk', { run: EVENTUAL, system: { ...LEADERLESS, unbearable: { 'disk/lost-directory': 'no' } } }, 'default'],
     ['disk/slow-fsync', { host: { 'slow-disk': NO } }, 'never (capability): it is not installed'],
     ['disk/full-disk', { run: { cluster: 'local', links: 'packets' } }, 'if named (small-disk)'],
     ['disk/full-disk', { run: { cluster: 'local', links: 'relays' } }, 'default'],
@@ -149,7 +149,7 @@ describe('a deployment', () => {
   });
 
   it('never gets a torn tail, or what its database calls unbearable', () => {
-    const table = tableFor(['disk/torn-tail'], { 'disk bit-flip': 'it trusts its files' });
+    const table = tableFor(['disk/torn-tail'], { 'disk/bit-flip': 'it trusts its files' });
     expect(rowText(table, 'disk/torn-tail')).toBe('never (deployment): faultline does not know which files are logs');
     expect(rowText(table, 'disk/bit-flip')).toBe('never (system): it trusts its files');
   });

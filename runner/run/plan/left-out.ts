@@ -9,7 +9,7 @@ import { FULL_DISK_SPARED } from '../target-traits.js';
 import { configure } from './configure.js';
 import type { Cause, Rule } from './fault-rules.js';
 import { FaultTable } from './fault-table.js';
-import { meansAll, withSpace } from './names.js';
+import { meansAll } from './names.js';
 import { countedNemeses, settledNodes } from './nemeses.js';
 import { isDeployment, obstacleText } from './obstacles.js';
 import { workloadsOf } from './workloads.js';
@@ -81,7 +81,7 @@ function leftOutOf(name: string, table: FaultTable): readonly LeftOut[] {
 
 function longNote(count: string, leftOut: readonly LeftOut[], host: HostReport): string {
   const reasons = [...groupBy(leftOut, ({ why }) => why)].map(
-    ([why, alike]) => `${alike.map(({ fault }) => withSpace(fault)).join(', ')} (${why})`,
+    ([why, alike]) => `${alike.map(({ fault }) => fault).join(', ')} (${why})`,
   );
   const details = isDeployment(host) ? '' : `; for details, run ${doctorCommand(host)}`;
   return `${count}, without ${reasons.join(', ')}${details}\n`;

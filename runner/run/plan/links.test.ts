@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Support, System } from '../../../src/index.js';
+import type { Support, System } from '../../../src/internal.js';
 import { planRun, targetOf, withStoredLinks } from '../../../tests/implied-target.js';
 import { chooseLinks, refuseUnmetNeeds } from './links.js';
 

@@ -1,11 +1,10 @@
-import { CLIENT_LINKS } from '../../../src/control/capability.js';
+import { CLUSTER_CAPABILITIES } from '../../../src/control/capability.js';
 import type { ClusterProvider } from '../../../src/control/provider.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import { nemeses } from '../../registry/built-ins.js';
-import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { defined } from '../../shared/defined.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import type { Plan } from '../../store/schema.js';
@@ -43,7 +42,7 @@ function whyRelays(options: LinkOptions, system: System, namespaces: Namespaces)
   // The layer needs a mount namespace. Only a named fault is worth cutting the nodes off from the host's servers.
   const namesPower = nemesis.some((word) => cutsPower(nemeses[nemesisOfFault(word)]));
   const needsLayer = namesPoints(options) || (namesPower && !losesPowerItself(system));
-  const hitsClientLinks = nemesis.some((word) => nemeses[nemesisOfFault(word)]?.needs.includes(CLIENT_LINKS));
+  const hitsClientLinks = nemesis.some((word) => nemeses[nemesisOfFault(word)]?.needs.includes('client-links'));
   const needsNamespaces = needsAddresses(system) || needsLayer || hitsClientLinks;
   const wantsPackets = links === 'packets' || system.links === 'packets' || needsNamespaces;
   if (!wantsPackets) return { why: `the adapter does not set links: 'packets'` };
@@ -70,7 +69,7 @@ export function refuseUnmetNeeds(system: System, host: HostReport): void {
     const support = host.capabilities.get(need);
     if (support?.ok === true) continue;
     throw usageError(
-      `${system.name} needs a cluster that can ${CAPABILITY_TEXTS[need]}, but ` +
+      `${system.name} needs a cluster that can ${CLUSTER_CAPABILITIES[need]}, but ` +
         (support?.why ?? `the ${host.provider} cluster does not report the capability ${need}`),
       support?.remedy ?? 'Run faultline doctor to see what each cluster can do.',
     );

@@ -13,11 +13,6 @@ export function nemesisOfFault(fault: string): string {
   return end === -1 ? fault : fault.slice(0, end);
 }
 
-/** Spells a kind as `System.unbearable` and the note about left-out faults do: `disk bit-flip`. */
-export function withSpace(fault: string): string {
-  return fault.replace('/', ' ');
-}
-
 /** Whether a list of names is `all`, which is also the default of `--nemesis`. */
 export function meansAll(names: readonly string[] = ['all']): boolean {
   return names.join() === 'all';

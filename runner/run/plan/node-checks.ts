@@ -3,7 +3,7 @@ import { patternsOf } from '../../../src/line-kinds.js';
 import { hasOneLeaderPerTerm } from '../../../src/plugin/leaders.js';
 import type { LogPattern } from '../../../src/plugin/log-patterns.js';
 import type { System } from '../../../src/plugin/system.js';
-import { ownershipIn, type Plan, type StoredLogPatterns } from '../../store/schema.js';
+import type { Plan, StoredLogPatterns } from '../../store/schema.js';
 import type { Target } from '../target.js';
 import { isWellKnown } from '../target-traits.js';
 import { losesPowerItself } from './power.js';
@@ -20,7 +20,7 @@ export function plannedPatterns(system: System, bugs: readonly string[] = []): S
 
 /** Makes unexpected exits findings, unless they are to be expected. */
 export function withCrashCheck(plan: Plan, { system, traits }: Target): Plan {
-  if (ownershipIn(plan).processes === 'out-of-reach') return plan;
+  if (plan.ownership.processes === 'out-of-reach') return plan;
   if (expectsCrashes(system, plan.bugs)) return plan;
   // The patterns of the bundled systems cover all that can end a simulated program.
   if (traits.isBundled && plan.world !== undefined) return plan;

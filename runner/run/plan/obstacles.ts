@@ -1,11 +1,10 @@
 /** What a host and a system lack for a fault. The fault table turns these obstacles into rules. */
-import type { Capability } from '../../../src/control/capability.js';
+import { CLUSTER_CAPABILITIES, type Capability } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { isAddressedByUser } from '../../../src/control/ownership.js';
 import type { System } from '../../../src/plugin/system.js';
 import { clusters } from '../../registry/built-ins.js';
 import { ownershipOn } from '../../registry/cluster-facts.js';
-import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { defined } from '../../shared/defined.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import { stopsNode } from '../../store/rounds.js';
@@ -30,7 +29,7 @@ export interface Obstacle extends Reason {
 
 /** What a fault needs to do and cannot, such as "pause nodes". */
 export function needOf({ capability, need }: Obstacle): string {
-  return need ?? CAPABILITY_TEXTS[capability];
+  return need ?? CLUSTER_CAPABILITIES[capability];
 }
 
 /** "it needs to pause nodes, but …" */

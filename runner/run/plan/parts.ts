@@ -12,7 +12,6 @@ import type { Plan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
 import type { Target } from '../target.js';
 import { mayFailOver } from './elections.js';
-import { withSpace } from './names.js';
 import { skipsLayer } from './power.js';
 
 /** Returns the parts for one run. Throws a usage error for an unknown name or option. */
@@ -46,14 +45,14 @@ export function partsOf(target: Target, plan: Plan): RunParts {
 }
 
 /**
- * The system as a run sees it. Nemeses and rounds learn only from its released fields which kinds they must skip, and
+ * The system as a run sees it. Nemeses and rounds learn only from its fields which kinds they must skip, and
  * whether there is a failover to wait for.
  */
 function runningSystem(system: System, spared: Target['spared'], promise: string | undefined): System {
   const isLeaderless = system.failover === undefined && !mayFailOver(system, promise);
   const running = isLeaderless ? { ...system, failover: false } : system;
   if (spared.length === 0) return running;
-  const reasons = Object.fromEntries(spared.map(({ fault, why }) => [withSpace(fault), why]));
+  const reasons = Object.fromEntries(spared.map(({ fault, why }) => [fault, why]));
   return { ...running, unbearable: { ...reasons, ...system.unbearable } };
 }
 

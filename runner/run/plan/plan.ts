@@ -300,7 +300,7 @@ function independentPlan(draft: Draft, scheduled: PlannedSchedule): Plan {
   // A length in the command would count as the user's word, and any cut that long would then earn VALID.
   const faultLength = traits.hasReadSettings ? options.faultLength : repeated.faultLength;
   // The verdict requires an effect of each nemesis that the command names.
-  const hasOptional = plan.nodes === 1 && plan.nemeses.some((name) => plan.nemesisTraits?.[name]?.hitsClients);
+  const hasOptional = plan.nodes === 1 && plan.nemeses.some((name) => plan.nemesisTraits[name]?.hitsClients);
   // With a list of nemeses in its command, a repeat would lose no replies while it steps.
   const isListUnfit = hasOptional || plan.stepping !== undefined;
   const nemesis = isListUnfit && meansAll(options.nemesis) ? undefined : repeated.nemesis;

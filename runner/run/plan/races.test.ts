@@ -36,7 +36,7 @@ describe('steered rounds on real nodes', () => {
     const early = plan.rounds?.filter(({ owed }) => owed) ?? [];
     expect(racesOf({ rounds: early }).toSorted()).toEqual(['second-winner', 'stale-votes']);
     expect(early.filter(isRace).map(({ optional }) => optional)).toEqual([true, true]);
-    expect([plan.racesNote, plan.nemesisTraits?.['race']?.needs]).toEqual([undefined, ['links']]);
+    expect([plan.racesNote, plan.nemesisTraits['race']?.needs]).toEqual([undefined, ['links']]);
   });
 
   it('get a round that is never skipped if --nemesis names them beside others', () => {
@@ -88,7 +88,7 @@ describe('steered rounds on real nodes', () => {
     expect([racesWith(['partition'], 'seesaw'), racesWith(['kill'], 'comeback')]).toEqual([['seesaw'], ['comeback']]);
   });
 
-  it.each([{ onlyIfNamed: { kill: 'it forgets' } }, { unbearable: { 'kill majority': 'no' } }, { durable: false }])(
+  it.each([{ onlyIfNamed: { kill: 'it forgets' } }, { unbearable: { 'kill/majority': 'no' } }, { durable: false }])(
     'kill no node of a system with %j',
     (adapter) =>
       expect(racesOf(scheduleOf(adapter)).toSorted()).toEqual(['half-repaired', 'seesaw', 'stale-acks', 'stale-votes']),

@@ -6,7 +6,7 @@ import type { System } from '../../../src/plugin/system.js';
 import { isBuiltInNemesis, nemeses, workloads } from '../../registry/built-ins.js';
 import { COMPLETE } from '../../store/families.js';
 import { CRASH_POINTS, type Round } from '../../store/rounds.js';
-import { ownershipIn, type Plan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { isWellKnown } from '../target-traits.js';
 import { withLosses, type Faults } from './dice.js';
@@ -115,7 +115,7 @@ export function shapeOf(
     fixedKeys: workloads[plan.workload]?.fixedKeys?.map(String) ?? [],
     leaseMs: plan.leaseMs,
     isBundled: traits.isBundled,
-    hasDisposableData: ownershipIn(plan).data === 'disposable',
+    hasDisposableData: plan.ownership.data === 'disposable',
     isKnown: isWellKnown(traits, system),
     hasElections: elects,
     needsProbe: elects || (!isGeneral && plan.nodes > 1),

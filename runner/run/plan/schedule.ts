@@ -92,7 +92,12 @@ export function planSchedule(
   const random = Random.fromSeed(plan.seed).fork('schedule');
   const named = meansAll(options.nemesis) ? {} : { namesNemeses: true };
   // Without rounds, only a single node has a nemesis that the verdict does not require.
-  const unchanged = { timeMs: plan.timeMs, nemeses: plan.nemeses, ...(plan.nodes === 1 && named) };
+  const unchanged = {
+    timeMs: plan.timeMs,
+    nemeses: plan.nemeses,
+    nemesisTraits: plan.nemesisTraits,
+    ...(plan.nodes === 1 && named),
+  };
 
   const choice = chooseSchedule(plan, options, setting, random, added.length > 0);
   if (choice === undefined) return unchanged;

@@ -12,7 +12,7 @@ const CLIENTS = 64;
 /** Adds spare clients to a plan with rounds, if they can help. `served` nodes have clients. */
 export function withSpareClients(plan: Plan, { target, system, workload }: Choices, served: number): Plan {
   if (workload.takesSpareClients !== true || !plan.nemeses.includes('jam')) return plan;
-  if (system.client.isProgram === true || isWellKnown(target.traits, system)) return plan;
+  if (isWellKnown(target.traits, system)) return plan;
   const concurrency = served * Math.floor(CLIENTS / served);
   return concurrency > plan.concurrency ? { ...plan, concurrency, regularClients: plan.concurrency } : plan;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { changesData, gen, type Op, type Run } from '../../../src/index.js';
+import { changesData, gen, type Op, type Run } from '../../../src/internal.js';
 import { nemeses, workloads } from '../../registry/built-ins.js';
 import { lookUp } from '../../shared/suggest.js';
 import { DisruptionWatch } from './disruption-watch.js';

@@ -3,7 +3,7 @@ import {
   any,
   clients,
   concat,
-  flipFlop,
+  cycle,
   onNemesis,
   repeat,
   simulate,
@@ -21,7 +21,7 @@ const S = 1e9;
 function startsWith(untilS: number, patienceMs: number): readonly (readonly number[])[] {
   const names = ['kill', 'partition'];
   const faults = names.map((name) =>
-    withBreathers(onNemesis(name, stagger(100, flipFlop(repeat({ f: 'start' }), repeat({ f: 'stop' })))), {
+    withBreathers(onNemesis(name, stagger(100, cycle(concat({ f: 'start' }, { f: 'stop' })))), {
       patienceMs,
       startNs: 0,
       isSimulated: false,
@@ -100,7 +100,7 @@ interface Fault {
 function faultsOf(backS: number, deadS = Infinity): readonly Fault[] {
   const turns = { names: NAMES, timeMs: 30_000, patienceMs: 5000, startNs: 0 };
   const faults = NAMES.map((name) =>
-    inTurn(name, onNemesis(name, stagger(500, flipFlop(repeat({ f: 'start' }), repeat({ f: 'stop' })))), turns),
+    inTurn(name, onNemesis(name, stagger(500, cycle(concat({ f: 'start' }, { f: 'stop' })))), turns),
   );
   let backNs = 0;
   const { ops } = simulate(any(clients(stagger(50, repeat({ f: 'read' }))), ...faults), {

@@ -4,7 +4,6 @@ import type { Key } from '../../../src/history/op.js';
 import type { Call } from '../../../src/plugin/client.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
-import { ownershipIn } from '../../store/schema.js';
 import { keysWrittenSince } from './awaited-reads.js';
 import { catchUp, SLOW_NODES_MS, type Past, type Patience } from './catch-up.js';
 import { direct } from './directed.js';
@@ -144,6 +143,6 @@ function unservedFor(ms: number, { run, activity }: Recording): (timeNs: number)
 
 /** Servers that may have other users get no more than --rate. */
 function paced({ plan }: Recording, calls: Generator): Generator {
-  const mayHaveOtherUsers = ownershipIn(plan).processes === 'out-of-reach';
+  const mayHaveOtherUsers = plan.ownership.processes === 'out-of-reach';
   return mayHaveOtherUsers && plan.rate > 0 ? delay(1000 / plan.rate, calls) : calls;
 }

@@ -9,7 +9,6 @@ import type { Run } from '../../../src/plugin/system.js';
 import { retry } from '../../../src/time/retry.js';
 import { heeding } from '../../../src/time/within.js';
 import { stretched, unstretched } from '../../../src/time/timeout-factor.js';
-import { ownershipIn } from '../../store/schema.js';
 import { unhealthyLinks } from './links.js';
 import type { Recording } from './recording.js';
 import { reviveNodes } from './run-nodes.js';
@@ -40,7 +39,7 @@ export async function healPhase(recording: Recording): Promise<boolean> {
   // Exit quickly after an interrupt. The nodes will be removed anyway.
   if (signal.aborted) return false;
   // Nothing has harmed the servers of --at, and nothing here could start them.
-  if (ownershipIn(recording.plan).processes === 'out-of-reach') return true;
+  if (recording.plan.ownership.processes === 'out-of-reach') return true;
   const unhealed = (): readonly [string, RunningNemesis][] => [...nemeses].filter(([name]) => activity.hasFault(name));
   const open = unhealed();
   let failures = await revive(open.length > 0);

@@ -48,8 +48,6 @@ export interface InterpreterOptions {
   readonly callTimeoutMs: number;
   /** Returns what a call that begins now gets in addition. */
   readonly extraCallMs?: () => number;
-  /** Defaults to `callTimeoutMs`. */
-  readonly openTimeoutMs?: number;
   /** Defaults to 60 s. */
   readonly nemesisTimeoutMs?: number;
   /** How long a client may take to close. Defaults to 2 s. */
@@ -154,12 +152,12 @@ class Interpreter implements WorkerHost {
   }
 
   #clientWorker(thread: number): ClientWorker {
-    const { openClient, callTimeoutMs, openTimeoutMs = callTimeoutMs, clientName = 'the client' } = this.#options;
+    const { openClient, callTimeoutMs, clientName = 'the client' } = this.#options;
     const open = async (process: number, signal: AbortSignal) => await openClient({ thread, process }, signal);
     const invoke = (client: Client, call: Call, signal: AbortSignal) =>
       this.#options.interceptor?.()?.(client, call, signal, thread) ?? client.invoke(call, signal);
     const { extraCallMs } = this.#options;
-    return new ClientWorker({ name: clientName, open, invoke, callTimeoutMs, extraCallMs, openTimeoutMs }, this);
+    return new ClientWorker({ name: clientName, open, invoke, callTimeoutMs, extraCallMs }, this);
   }
 
   /** Starts operations while the generator has any that are due. All operations start here. */
@@ -275,8 +273,8 @@ class Interpreter implements WorkerHost {
 
   /** Polls all deadlines. Each is noticed within a twentieth of the shortest timeout, clamped to 1 to 25 ms. */
   async #watchDeadlines(): Promise<void> {
-    const { callTimeoutMs, openTimeoutMs = callTimeoutMs, nemesisTimeoutMs = callTimeoutMs } = this.#options;
-    const shortestMs = Math.min(callTimeoutMs, openTimeoutMs, nemesisTimeoutMs);
+    const { callTimeoutMs, nemesisTimeoutMs = callTimeoutMs } = this.#options;
+    const shortestMs = Math.min(callTimeoutMs, nemesisTimeoutMs);
     const leastMs = Math.min(25, Math.max(1, shortestMs / 20));
     while (!this.ended.aborted) {
       await this.clock

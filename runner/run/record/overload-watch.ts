@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { cpus, getPriority } from 'node:os';
 import { NS_PER_MS, type Clock } from '../../../src/time/clock.js';
-import { ownershipIn, type Plan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 
 /** Counters of the machine, in milliseconds since any fixed moment. */
 export interface ProcessorTimes {
@@ -61,7 +61,7 @@ export class OverloadWatch implements Disposable {
 
 /** Whether a run can still measure the machine once its nodes are gone, and before it is judged. */
 export function canMeasureWithoutNodes(plan: Plan, isInterrupted: boolean): boolean {
-  return ownershipIn(plan).processes === 'ours' && plan.keepRunning !== true && !isInterrupted;
+  return plan.ownership.processes === 'ours' && plan.keepRunning !== true && !isInterrupted;
 }
 
 /** Measures the machine for a few seconds, and returns whether it was overloaded on average. */

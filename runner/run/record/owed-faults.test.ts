@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { gen, NS_PER_MS, Random } from '../../../src/index.js';
+import { gen, NS_PER_MS, Random } from '../../../src/internal.js';
 import { faultSchedule, paceFor } from '../../../src/plugin/fault-schedule.js';
 import { untilPaid } from './owed-faults.js';
 import type { Recording } from './recording.js';

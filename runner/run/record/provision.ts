@@ -1,7 +1,7 @@
 import type { Capability } from '../../../src/control/capability.js';
 import { isClusterGone } from '../../../src/control/cluster-gone.js';
 import type { Deployment } from '../../../src/control/deployment.js';
-import { declaredOwnership, ownershipOf, withOwnership } from '../../../src/control/ownership.js';
+import { ownershipOf, withOwnership } from '../../../src/control/ownership.js';
 import type { ClusterProvider, SimulationRequest } from '../../../src/control/provider.js';
 import { tierOf } from '../../../src/control/tiers.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
@@ -17,7 +17,7 @@ import type { Workload } from '../../../src/plugin/workload.js';
 import { Random } from '../../../src/random/random.js';
 import { realClock, type Clock } from '../../../src/time/clock.js';
 import { ignoreTimeoutFactor, useTimeoutFactor } from '../../../src/time/timeout-factor.js';
-import { traitsOfCluster } from '../../registry/cluster-facts.js';
+import { ownershipBy, traitsOfCluster } from '../../registry/cluster-facts.js';
 import { HOOK_TIMEOUT, tearDownClient } from '../../shared/client-hooks.js';
 import { defined } from '../../shared/defined.js';
 import { mentioningJobs } from '../../shared/jobs.js';
@@ -148,7 +148,7 @@ export async function provision(plan: Plan, parts: RunParts, sinks: RunSinks, si
   const clock = sinks.started?.clock ?? provider.virtual?.clock() ?? realClock();
   if (provider.virtual === undefined) useTimeoutFactor(plan.timeoutFactor);
   else ignoreTimeoutFactor();
-  const ownership = declaredOwnership(provider, parts.deployment);
+  const ownership = ownershipBy(provider, parts.deployment);
   const needs = requestedNeeds(plan, parts);
   sinks.phase?.('provision');
   const provisioned = await (sinks.started ?? provider).provision({
@@ -237,7 +237,8 @@ export function buildRun(
     damage,
     system,
     systemOptions,
-    ...defined({ keys, rereads: plan.rereads, promise: plan.promise, paces, faultLengthMs, nemesisTraits }),
+    ...defined({ keys, rereads: plan.rereads, promise: plan.promise, paces, faultLengthMs }),
+    nemesisTraits,
     ...defined({ tiers, statements: plan.statements, adaptsTimeout: plan.adaptsTimeout, stepping: plan.stepping }),
     ...defined({ leaseMs: plan.leaseMs }),
     random: Random.fromSeed(seed).fork('run'),

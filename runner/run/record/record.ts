@@ -10,7 +10,7 @@ import { defined } from '../../shared/defined.js';
 import { shellWord } from '../../shared/text.js';
 import { familiesOf } from '../../store/families.js';
 import { SHARDS, type Round } from '../../store/rounds.js';
-import { ownershipIn, type Plan, type StoredResults } from '../../store/schema.js';
+import type { Plan, StoredResults } from '../../store/schema.js';
 import { ClaimWatch } from './claims.js';
 import { corePhase, hasCorePhase } from './core-phase.js';
 import { direct } from './directed.js';
@@ -165,7 +165,7 @@ async function recordPhases(
   space?: SpaceWatch,
 ): Promise<Monitor | undefined> {
   const { plan, run, signal } = recording;
-  await using gone = ownershipIn(plan).processes === 'out-of-reach' ? new GoneWatch(recording) : undefined;
+  await using gone = plan.ownership.processes === 'out-of-reach' ? new GoneWatch(recording) : undefined;
   const starting = gone === undefined ? signal : recording.halted;
   await unlessBreached(run.cluster, starting, (limit) => startNodes(run, limit).catch(failedStart(recording.parts)));
   const { restartDelayMs } = run.system;
@@ -297,7 +297,7 @@ function startMonitor({ plan, run, parts, sinks, recorder }: Recording): Monitor
   });
   monitor.watchRestarts();
   // Polling would add to the load that --rate allows.
-  if (ownershipIn(plan).processes !== 'out-of-reach') monitor.start();
+  if (plan.ownership.processes !== 'out-of-reach') monitor.start();
   return monitor;
 }
 
@@ -311,7 +311,7 @@ function watchOverload(recording: Recording): OverloadWatch | undefined {
 }
 
 function watchHosts({ plan, parts, run, recorder }: Recording): HostWatch | undefined {
-  if (parts.provider.virtual !== undefined || ownershipIn(plan).processes === 'out-of-reach') return undefined;
+  if (parts.provider.virtual !== undefined || plan.ownership.processes === 'out-of-reach') return undefined;
   return new HostWatch(run.cluster.nodes, run.clock, (ms) => {
     recorder.note('monitor', 'overload', { ms, parallel: plan.parallel ?? 1, isRemote: true });
   });

@@ -393,7 +393,6 @@ export function clientSettings(run: Run, callTimeoutMs: number): Omit<Interprete
     seed: run.seed,
     callTimeoutMs,
     extraCallMs: () => extraCallMs(run),
-    openTimeoutMs: callTimeoutMs + stretched(client.startMs?.(run) ?? 0),
   };
 }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { answeredBy, History } from '../../../src/index.js';
+import { answeredBy, History } from '../../../src/internal.js';
 import { ndjsonLine } from '../../formats/formats.js';
 import { parseOpLine } from '../../formats/parse-op.js';
 import { reads, run } from './testing/interpreted.js';

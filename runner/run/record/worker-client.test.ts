@@ -143,7 +143,7 @@ describe('clients that cannot be opened', () => {
     const { ops } = await run({
       generator: clients(limit(1, repeat({ f: 'w' }))),
       threads: 1,
-      openTimeoutMs: 10,
+      callTimeoutMs: 10,
       openClient: () => new Promise((resolve) => (late = resolve)),
     });
     expect(ops[1]).toMatchObject({ type: 'fail', error: { code: 'open-failed', message: 'no client within 10 ms' } });

@@ -14,7 +14,6 @@ export interface ClientWorkerOptions {
   readonly callTimeoutMs: number;
   /** Returns what a call that begins now gets in addition. */
   readonly extraCallMs?: (() => number) | undefined;
-  readonly openTimeoutMs: number;
 }
 
 /** The initial pause after a client fails to open, in milliseconds. It doubles with each consecutive failure. */
@@ -68,13 +67,13 @@ export class ClientWorker implements Worker {
   }
 
   tick(nowNs: number): void {
-    const { openTimeoutMs } = this.#options;
+    const { callTimeoutMs } = this.#options;
     if (this.#call?.deadline.abandoned(nowNs) === true) {
       const message = timeoutMessage(this.#call.timeoutMs);
       this.#settle(this.#call, { type: 'info', error: { code: 'timeout', message } });
     }
     if (this.#opening?.deadline.abandoned(nowNs) === true)
-      void this.#openFailed(this.#opening, `no client within ${openTimeoutMs} ms`);
+      void this.#openFailed(this.#opening, `no client within ${callTimeoutMs} ms`);
   }
 
   stop(reason: FaultlineError): void {
@@ -100,7 +99,7 @@ export class ClientWorker implements Worker {
   }
 
   #open(op: AssignedDraft, process: ProcessId): void {
-    const opening = this.#task(op, process, this.#options.openTimeoutMs);
+    const opening = this.#task(op, process, this.#options.callTimeoutMs);
     this.#opening = opening;
     started(() => this.#options.open(Number(process), opening.deadline.signal)).then(
       (client) => {

@@ -8,7 +8,7 @@ fence-supervisor try
 
 fence-supervisor route connections|files
 fence-supervisor hold CHANNEL
-  These fence the parent itself. See process-fence.ts.
+  These fence the parent itself. See runner/shared/fence/process-fence.ts.
 """
 from __future__ import annotations
 

@@ -1,6 +1,9 @@
 import type { Op } from '../../history/op.js';
 import {
+  isClientThread,
+  onThreads,
   simulate,
+  type Generator,
   type GeneratorContext,
   type OpSpec,
   type SimulatedCall,
@@ -15,6 +18,11 @@ export const r: OpSpec = { f: 'r' };
 
 export function ops(...names: readonly string[]): readonly OpSpec[] {
   return names.map((f) => ({ f }));
+}
+
+/** Restricts the source to the threads of all nemeses. */
+export function nemeses(source: Source): Generator {
+  return onThreads((thread) => !isClientThread(thread), source);
 }
 
 /** Writes a random number. */

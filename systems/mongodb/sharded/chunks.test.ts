@@ -1,6 +1,6 @@
 import type { Document } from 'mongodb';
 import { describe, expect, it } from 'vitest';
-import { Random } from '../../../src/index.js';
+import { Random } from '../../../src/internal.js';
 import type { Send } from '../connections.js';
 import { Chunks } from './chunks.js';
 import { chunkOf, firstOwners, nextMove } from './placement.js';

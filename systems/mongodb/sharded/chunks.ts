@@ -1,6 +1,6 @@
 import type { Document } from 'mongodb';
 import { z } from 'zod';
-import type { Random } from '../../../src/index.js';
+import type { Random } from '../../../src/internal.js';
 import { batchOf, type Send } from '../connections.js';
 import { chunkOf, firstOwners, nextMove, prefixOf } from './placement.js';
 

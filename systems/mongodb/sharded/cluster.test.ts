@@ -1,6 +1,6 @@
 import type { Document } from 'mongodb';
 import { afterEach, expect, it, vi } from 'vitest';
-import { realClock, type FaultlineError, type Node, type Run } from '../../../src/index.js';
+import { realClock, type FaultlineError, type Node, type Run } from '../../../src/internal.js';
 import { Connections, type Hello } from '../connections.js';
 import { knownMongodb } from '../known.js';
 

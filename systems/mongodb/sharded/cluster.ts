@@ -1,4 +1,4 @@
-import type { Node, NodeStatus, Random, Run } from '../../../src/index.js';
+import type { Node, NodeStatus, Random, Run } from '../../../src/internal.js';
 import { namespaceOf } from '../../deployed.js';
 import { WrittenKeys } from '../../shared/written-keys.js';
 import type { Connections, Send } from '../connections.js';

@@ -1,8 +1,7 @@
 import type { Document } from 'mongodb';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { isUsageError } from '../../../src/errors.js';
-import type { Node } from '../../../src/index.js';
-import { adminCallsOf } from '../../../src/internal.js';
+import { adminCallsOf, type Node } from '../../../src/internal.js';
 import { Connections, type Hello } from '../connections.js';
 import { knownMongodb } from '../known.js';
 

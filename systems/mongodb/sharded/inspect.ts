@@ -1,7 +1,6 @@
 /** Reads the settings of a sharded cluster. */
 import { z } from 'zod';
-import { labelOf, type DatabaseFacts, type Node } from '../../../src/index.js';
-import { andList, formatDuration, plural } from '../../../src/internal.js';
+import { andList, formatDuration, labelOf, plural, type DatabaseFacts, type Node } from '../../../src/internal.js';
 import { refusal, unrelated } from '../../deployed.js';
 import { Connections, type Send } from '../connections.js';
 import { logIn } from '../login.js';

@@ -1,6 +1,5 @@
 /** Sorts the nodes of a sharded cluster into routers and replica sets, and checks that each set works. */
-import { FaultlineError, labelOf } from '../../../src/index.js';
-import { andList } from '../../../src/internal.js';
+import { andList, FaultlineError, labelOf } from '../../../src/internal.js';
 import { refusal } from '../../deployed.js';
 import { isRouter, requireReady, type Member } from '../members.js';
 

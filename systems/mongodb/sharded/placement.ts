@@ -1,5 +1,5 @@
 /** Which chunk holds a key, and which chunk moves next. Chunks are numbered from 0. */
-import type { Random } from '../../../src/index.js';
+import type { Random } from '../../../src/internal.js';
 
 /** With two, a shard can give one away and still have keys. With more, few would hold a key in use. */
 const CHUNKS_PER_SHARD = 2;

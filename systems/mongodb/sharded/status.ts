@@ -1,4 +1,4 @@
-import type { NodeStatus } from '../../../src/index.js';
+import type { NodeStatus } from '../../../src/internal.js';
 import type { Hello } from '../connections.js';
 
 /** An election ID has four fixed bytes, followed by the term. */

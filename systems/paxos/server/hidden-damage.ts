@@ -1,6 +1,6 @@
 /** The switchable bugs that make recovery overlook damage. Each rewrites the files so that they seem intact. */
 import { join } from 'node:path/posix';
-import type { FileSystem } from '../../../src/index.js';
+import type { FileSystem } from '../../../src/internal.js';
 import { crc32c } from '../../shared/disk/crc32c.js';
 import { FILES, listData, pieceName, snapshotName, withFile } from '../../shared/disk/files.js';
 import { encodeRecord, HEADER_BYTES, scanLog, TYPE_END, TYPE_PART } from '../../shared/disk/wal-format.js';

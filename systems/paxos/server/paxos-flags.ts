@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Endpoint } from '../../../src/index.js';
+import type { Endpoint } from '../../../src/internal.js';
 import { compiledWhenHot } from '../../shared/compiled.js';
 import { SERVER_EXIT, ServerError } from '../../shared/failure.js';
 import { addressOf, checkFlags, NODE_FLAGS, readFlags } from '../../shared/flags.js';

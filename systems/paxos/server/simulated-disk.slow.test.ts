@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DISK_MODEL, SimDisk } from '../../../clusters/sim/disk/index.js';
 import { TestMachine } from '../../../clusters/sim/disk/testing/machine.js';
-import { messageOf, Random, type FileSystem } from '../../../src/index.js';
+import { messageOf, Random, type FileSystem } from '../../../src/internal.js';
 import { initDataFolder, openDataFolder } from '../../shared/disk/data-folder.js';
 import { Storage } from './storage.js';
 import { Fuse } from './testing/fuse.js';

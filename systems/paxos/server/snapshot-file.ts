@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path/posix';
 import { z } from 'zod';
-import type { FileSystem, OpenFile } from '../../../src/index.js';
+import type { FileSystem, OpenFile } from '../../../src/internal.js';
 import { syncFolderLater } from '../../shared/disk/durable-copy.js';
 import { encodeRecord, scanLog, TYPE_END, TYPE_PART } from '../../shared/disk/wal-format.js';
 import type { WriteOptions } from '../../shared/disk/wal.js';

@@ -1,5 +1,5 @@
 import { join } from 'node:path/posix';
-import type { FileSystem } from '../../../src/index.js';
+import type { FileSystem } from '../../../src/internal.js';
 import { compiledWhenHot } from '../../shared/compiled.js';
 import { listData, pieceName, snapshotName } from '../../shared/disk/files.js';
 import { Wal, type WalCounters, type WalOptions } from '../../shared/disk/wal.js';

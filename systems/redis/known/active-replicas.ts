@@ -1,6 +1,5 @@
 /** The active replicas of KeyDB all accept writes. The last write to a key wins, so clients must agree on one. */
-import { labelOf, type DatabaseFacts } from '../../../src/index.js';
-import { plural } from '../../../src/internal.js';
+import { labelOf, plural, type DatabaseFacts } from '../../../src/internal.js';
 import { isContainer } from '../../deployed.js';
 import { compatibleSummary, severalWriters } from '../../shared/compatible.js';
 import { requireRoom } from './eviction.js';

@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { realClock, type Node, type Run } from '../../../src/index.js';
+import { BORROWED_NODES } from '../../../src/control/ownership.js';
+import { realClock, type Node, type Run } from '../../../src/internal.js';
 import { arrayReply, FakeServer } from '../testing/fake-server.js';
 import { knownRedis } from './index.js';
 import { Resharder } from './reshard.js';
@@ -68,7 +69,7 @@ async function clusterOf(lines: Lines = REPLICATED) {
       clock: realClock(),
       nemeses: [],
       needs: [],
-      cluster: { provider: 'attach', nodes },
+      cluster: { provider: 'attach', ownership: BORROWED_NODES, nodes },
       ...options,
     } as Run;
     await system.client.setup?.(run, signal);

@@ -1,5 +1,4 @@
-import { labelOf, type DatabaseFacts, type Node } from '../../../src/index.js';
-import { plural, SeparateServers } from '../../../src/internal.js';
+import { labelOf, plural, SeparateServers, type DatabaseFacts, type Node } from '../../../src/internal.js';
 import { isContainer, refusal, unrelated } from '../../deployed.js';
 import { CLUSTER_POWER_RISK, powerRisk } from '../power.js';
 import { introduction } from './compatible.js';

@@ -1,6 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { realClock, type Node, type Run } from '../../../src/index.js';
-import { NeedsClient } from '../../../src/internal.js';
+import { NeedsClient, realClock, type Node, type Run } from '../../../src/internal.js';
 import { arrayReply, FakeServer } from '../testing/fake-server.js';
 import { knownRedis } from './index.js';
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Node } from '../../../src/index.js';
+import { ownershipOn } from '../../../runner/registry/cluster-facts.js';
+import type { Node } from '../../../src/internal.js';
 import { realClock } from '../../../src/time/clock.js';
 import { EvictionWatch } from './eviction.js';
 
@@ -12,7 +13,7 @@ function watching(provider: string, policy: string, max: number, used: number, e
   const clock = Object.create(realClock(), { now: { value: () => state.seconds * 1e9 } }) as ReturnType<
     typeof realClock
   >;
-  const watch = new EvictionWatch({ clock, cluster: { provider } }, async () => {
+  const watch = new EvictionWatch({ clock, cluster: { ownership: ownershipOn(provider) } }, async () => {
     state.looks++;
     const memory = { maxmemory: max * 2 ** 20, used_memory: state.used * 2 ** 20, maxmemory_policy: policy };
     const fields = {

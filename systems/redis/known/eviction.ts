@@ -1,5 +1,4 @@
-import { labelOf, NS_PER_MS, type Node, type Run } from '../../../src/index.js';
-import { hasDisposableData, type Owned } from '../../../src/internal.js';
+import { hasDisposableData, labelOf, NS_PER_MS, type Node, type Owned, type Run } from '../../../src/internal.js';
 import { refusal } from '../../deployed.js';
 import type { Quota } from '../../shared/quota.js';
 import { infoOf, type Fields } from './servers.js';

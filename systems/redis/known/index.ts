@@ -1,5 +1,4 @@
-import { defineAdmin, type Admin, type DeployedSystem } from '../../../src/index.js';
-import { EVENTUAL } from '../../../src/internal.js';
+import { defineAdmin, EVENTUAL, type Admin, type DeployedSystem } from '../../../src/internal.js';
 import { builtIn, firstBytes, namespaceOf, PINGS, storedSurvival } from '../../deployed.js';
 import type { Advice } from '../../shared/advice.js';
 import { unknownSurvival, untestedAdvice } from '../../shared/compatible.js';
@@ -84,11 +83,11 @@ function deployed(settings: Settings): DeployedSystem {
     durable: appendOnly,
     ...storedSurvival(settings),
     unbearable: {
-      'disk lost-directory': 'a Redis primary without its files starts empty, and its replicas follow',
-      'disk truncate': 'Redis loads what is left of a truncated append-only file',
-      'disk bit-flip': 'the append-only file of Redis has no checksums',
-      'disk misdirected-write': 'the append-only file of Redis has no checksums',
-      'disk lost-write': 'the append-only file of Redis has no checksums',
+      'disk/lost-directory': 'a Redis primary without its files starts empty, and its replicas follow',
+      'disk/truncate': 'Redis loads what is left of a truncated append-only file',
+      'disk/bit-flip': 'the append-only file of Redis has no checksums',
+      'disk/misdirected-write': 'the append-only file of Redis has no checksums',
+      'disk/lost-write': 'the append-only file of Redis has no checksums',
     },
     // A failed failover is retried after twice its timeout.
     ...(group === undefined

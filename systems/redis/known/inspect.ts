@@ -1,5 +1,4 @@
-import { labelOf, type DatabaseFacts, type Node } from '../../../src/index.js';
-import { plural } from '../../../src/internal.js';
+import { labelOf, plural, type DatabaseFacts, type Node } from '../../../src/internal.js';
 import { CHOOSE_NODES, isContainer, refusal, unrelated, variable } from '../../deployed.js';
 import { FAILOVER_LOSS, powerRisk, type Persistence } from '../power.js';
 import { listIn } from '../resp.js';

@@ -1,12 +1,14 @@
 import {
+  ADMIN,
+  hasDisposableData,
   messageOf,
+  retry,
   type Client,
   type ClientAdapter,
   type ClientContext,
   type Node,
   type Run,
-} from '../../../src/index.js';
-import { ADMIN, hasDisposableData, retry } from '../../../src/internal.js';
+} from '../../../src/internal.js';
 import { namespaceOf, removeData } from '../../deployed.js';
 import { operationOf, OPERATIONS } from '../operations.js';
 import { RedisClient } from '../redis-client.js';

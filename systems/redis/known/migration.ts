@@ -1,4 +1,4 @@
-import { labelOf, messageOf, type Node } from '../../../src/index.js';
+import { labelOf, messageOf, type Node } from '../../../src/internal.js';
 import type { Command, Reply } from '../resp.js';
 import { infoIn } from '../status.js';
 import { serverOf } from './servers.js';

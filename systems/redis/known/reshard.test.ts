@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { Random, realClock, type Clock } from '../../../src/index.js';
+import { Random, realClock, type Clock } from '../../../src/internal.js';
 import { FakeCluster } from '../testing/fake-cluster.js';
 import type { Placement } from './placement.js';
 import { Resharder } from './reshard.js';

@@ -1,6 +1,5 @@
 /** Moves slots between the shards of a Redis Cluster, with the commands of `redis-cli --cluster reshard`. */
-import { labelOf, messageOf, type Clock, type Node, type Random } from '../../../src/index.js';
-import { retry } from '../../../src/internal.js';
+import { labelOf, messageOf, retry, type Clock, type Node, type Random } from '../../../src/internal.js';
 import type { Reply } from '../resp.js';
 import { KeyConflict, migrateCommand, Migration, type Ends, type Send } from './migration.js';
 import type { Place, Placement } from './placement.js';

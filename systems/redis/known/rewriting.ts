@@ -1,4 +1,4 @@
-import { waitUntil, type ClusterControls } from '../../../src/index.js';
+import { waitUntil, type ClusterControls } from '../../../src/internal.js';
 import { ask, infoOf } from './servers.js';
 import type { Settings } from './settings.js';
 

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { heeding, labelOf, within, type Endpoint, type Node } from '../../../src/index.js';
+import { heeding, labelOf, within, type Endpoint, type Node } from '../../../src/internal.js';
 import { flag, loginRefused, perNode, refusal, unquoted, variable, wordAfter } from '../../deployed.js';
 import { askOnce, RedisConnection } from '../connection.js';
 import type { Server } from '../redis-client.js';

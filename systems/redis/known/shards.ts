@@ -1,4 +1,4 @@
-import type { Node, NodeStatus } from '../../../src/index.js';
+import type { Node, NodeStatus } from '../../../src/internal.js';
 import { WrittenKeys } from '../../shared/written-keys.js';
 import { firstSlot, hasSlots, ownerIn, owns, viewAt, viewsAt, type Member, type View } from './slots.js';
 

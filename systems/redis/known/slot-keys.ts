@@ -1,7 +1,6 @@
 /** What lies in the slots of a Redis Cluster besides the keys of the run. Keys are bytes, and need not be UTF-8. */
 import { isUtf8 } from 'node:buffer';
-import type { Node } from '../../../src/index.js';
-import { MEBIBYTE, showCount } from '../../../src/internal.js';
+import { MEBIBYTE, showCount, type Node } from '../../../src/internal.js';
 import { listIn } from '../resp.js';
 import { askAll } from './servers.js';
 import { hasSlots, owns, SLOTS, viewsAt, type View } from './slots.js';

@@ -1,4 +1,4 @@
-import { labelOf, type Node } from '../../../src/index.js';
+import { labelOf, type Node } from '../../../src/internal.js';
 import { ask } from './servers.js';
 
 export const SLOTS = 16_384;

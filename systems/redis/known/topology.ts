@@ -1,4 +1,4 @@
-import { labelOf, type Node } from '../../../src/index.js';
+import { labelOf, type Node } from '../../../src/internal.js';
 import { listIn, type Reply } from '../resp.js';
 import { acceptsWrites, pairsIn, type Belief } from '../status.js';
 import { requireLinked } from './active-replicas.js';

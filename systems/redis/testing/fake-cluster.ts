@@ -1,5 +1,5 @@
 import { onTestFinished } from 'vitest';
-import type { Node } from '../../../src/index.js';
+import type { Node } from '../../../src/internal.js';
 import { arrayReply, FakeServer } from './fake-server.js';
 
 const OK = '+OK\r\n';

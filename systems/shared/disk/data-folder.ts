@@ -1,6 +1,6 @@
 import { dirname, join, resolve } from 'node:path/posix';
 import { z } from 'zod';
-import type { FileSystem } from '../../../src/index.js';
+import type { FileSystem } from '../../../src/internal.js';
 import { compiledWhenHot } from '../compiled.js';
 import { SERVER_EXIT, ServerError } from '../failure.js';
 import { crc32c } from './crc32c.js';

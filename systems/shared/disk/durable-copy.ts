@@ -13,7 +13,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { FileSystem } from '../../../src/index.js';
+import type { FileSystem } from '../../../src/internal.js';
 import { FILES, listData, pieceName, snapshotName } from './files.js';
 import { encodeMark, type Mark } from './mark.js';
 import { nodeFiles } from './node-files.js';

@@ -1,4 +1,4 @@
-import type { FileSystem, OpenFile } from '../../../src/index.js';
+import type { FileSystem, OpenFile } from '../../../src/internal.js';
 
 /** The files in a data folder other than log segments and snapshots. */
 export const FILES = { mark: 'log.mark', identity: 'identity.json' } as const;

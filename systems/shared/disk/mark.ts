@@ -1,4 +1,4 @@
-import type { FileSystem, OpenFile } from '../../../src/index.js';
+import type { FileSystem, OpenFile } from '../../../src/internal.js';
 import { SERVER_EXIT, ServerError } from '../failure.js';
 import { crc32c } from './crc32c.js';
 import { replaceDurably } from './files.js';

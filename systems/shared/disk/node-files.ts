@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import type { FileSystem, OpenFile } from '../../../src/index.js';
+import type { FileSystem, OpenFile } from '../../../src/internal.js';
 import { withFile } from './files.js';
 
 const fdatasyncLater = promisify(fdatasync);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Random, type Disk, type Node, type Run } from '../../../src/index.js';
+import { Random, type Disk, type Node, type Run } from '../../../src/internal.js';
 import { powerLoss } from './power-loss.js';
 
 /** A node whose disk is a map of strings. */

@@ -1,4 +1,4 @@
-import type { Node, Run } from '../../../src/index.js';
+import type { Node, Run } from '../../../src/internal.js';
 import { FILES, pieceName, piecesAmong } from './files.js';
 
 /** Folder of the durable copy, in the data folder. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path/posix';
 import type { z } from 'zod';
-import type { FileSystem, OpenFile } from '../../../src/index.js';
+import type { FileSystem, OpenFile } from '../../../src/internal.js';
 import { isFull, SERVER_EXIT, ServerError, whenThereIsSpace, type Waiter } from '../failure.js';
 import { syncFolderLater, type DurableCopy } from './durable-copy.js';
 import { FILES, listData, pieceName, withFile } from './files.js';

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import type { Endpoint } from '../../../src/index.js';
+import type { Endpoint } from '../../../src/internal.js';
 import type { Log } from '../log.js';
 import { encodeFrame, PROTOCOL_VERSION } from './frames.js';
 

@@ -1,5 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import type { Endpoint } from '../../../src/index.js';
+import type { Endpoint } from '../../../src/internal.js';
 import { SERVER_EXIT, ServerError } from '../failure.js';
 import type { PeerTransport, TransportOptions } from '../machine.js';
 import { FrameReader, helloSchema } from './frames.js';

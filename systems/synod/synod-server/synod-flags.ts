@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Endpoint } from '../../../src/index.js';
+import type { Endpoint } from '../../../src/internal.js';
 import { addressOf, NODE_FLAGS } from '../../shared/flags.js';
 import { SYNOD_BUGS } from '../core/index.js';
 

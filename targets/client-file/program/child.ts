@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import type { RunningClient } from '../../../src/control/client-place.js';
 import { messageOf } from '../../../src/errors.js';
-import { fencedCommand } from '../../../src/fence/client-code.js';
+import { fencedCommand } from '../../../runner/shared/fence/client-code.js';
 import { spawn } from '../../../src/fence/own-work.js';
 import type { CommandLine } from '../../../src/plugin/define-system.js';
 

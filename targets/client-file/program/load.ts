@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { noteClientFile } from '../../../src/fence/callers.js';
-import { allowExport, loadFenced } from '../../../src/fence/client-code.js';
+import { allowExport, loadFenced } from '../../../runner/shared/fence/client-code.js';
 import { readExports, type ClientFile } from '../exports.js';
 import type { Launch } from './launch.js';
 import { Program } from './program.js';

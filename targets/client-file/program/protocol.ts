@@ -1,5 +1,5 @@
 /** The lines of JSON that faultline and a client program exchange. docs/guide/other-languages.md describes them. */
-import { withBigints, withoutBigints } from '../../../src/history/data.js';
+import { withExactIntegers, withoutBigints } from '../../../src/history/data.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
 import { failed } from '../../../src/plugin/client-errors.js';
@@ -51,9 +51,9 @@ export function answerIn(line: string): Answer | undefined {
   if (!isRecord(fields) || !Object.keys(fields).every((name) => ANSWER_FIELDS.includes(name))) return undefined;
   const { answer: call, value, error, failed: code, partial } = fields;
   if (typeof call !== 'number' || !isOptionalText(error) || !isOptionalText(code)) return undefined;
-  if (code === undefined && error === undefined) return { call, value: withBigints(value), error: undefined };
+  if (code === undefined && error === undefined) return { call, value: withExactIntegers(value), error: undefined };
   const thrown = code === undefined ? new Error(error) : failed(code, error);
-  if (partial !== undefined) Object.assign(thrown, { partial: withBigints(partial) });
+  if (partial !== undefined) Object.assign(thrown, { partial: withExactIntegers(partial) });
   return { call, value: undefined, error: thrown };
 }
 

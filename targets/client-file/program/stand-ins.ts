@@ -4,7 +4,6 @@ import { isRecord } from '../../../src/history/is-record.js';
 import { defineAdmin, type AdminCall } from '../../../src/plugin/admin.js';
 import type { Run } from '../../../src/plugin/system.js';
 import type { Exports, UserFunction } from '../members.js';
-import { mistake } from '../mistake.js';
 import type { FileNode } from '../nodes.js';
 import { nodeToStart, uploadTo } from './own-nodes.js';
 import type { ProgramProcess } from './process.js';
@@ -30,20 +29,17 @@ class RemoteConnection {
   }
 }
 
-/** Throws a usage error for an export that a program cannot have. */
+/** Returns a function for each function of the program, beside its settings. */
 export function standInsFor(program: Program, { functions, settings }: Description): Exports {
   const standIns = Object.entries(functions).map(([name, count]) => [name, standIn(program, name, count)] as const);
   const exports = grouped([...Object.entries(settings), ...standIns.filter(([name]) => lastPart(name) !== 'close')]);
-  if ('command' in exports) throw mistake('a program cannot export command', 'Export the operations themselves.');
   const { admin } = exports;
   return isRecord(admin) ? { ...exports, admin: adminOf(admin) } : exports;
 }
 
-/** Validation looks at the source and the length of a function, so a stand-in has both. */
+/** A bound function has no source, so validation sees only the number of the program's parameters. */
 function standIn(program: Program, name: string, parameters: number | null): UserFunction {
-  const source = `function ${name.replaceAll(/\W/g, '_')}(node) { [native code] }`;
-  const length = { value: parameters ?? 0 };
-  return Object.defineProperties(callerOf(program, name), { length, toString: { value: () => source } });
+  return Object.defineProperty(callerOf(program, name).bind(undefined), 'length', { value: parameters ?? 0 });
 }
 
 function callerOf(program: Program, f: string): UserFunction {

@@ -1,5 +1,5 @@
 /** Brokers in memory, with the functions of a client file. A bug hits the first message after the trial. */
-import type { Endpoint } from '../../../src/index.js';
+import type { Endpoint } from '../../../src/internal.js';
 
 export type Bug = 'loss' | 'duplicate' | 'reordering';
 export type Entry = readonly [offset: bigint, value: number];

@@ -1,6 +1,13 @@
 /** A simulated SQL database that runs the transactions of the workload `predicates`, one statement at a time. */
-import { Random, type Op } from '../../../src/index.js';
-import { isQueryStep, RANGE_TXN, type RangeStatement, type RangeStep, type TableRow } from '../../../src/internal.js';
+import {
+  isQueryStep,
+  Random,
+  RANGE_TXN,
+  type Op,
+  type RangeStatement,
+  type RangeStep,
+  type TableRow,
+} from '../../../src/internal.js';
 import { drawGroup, OPENING, type Transaction } from '../group.js';
 
 export interface RangeStoreOptions {

@@ -1,7 +1,7 @@
 /** Looks into the containers that a fault would stop, without changing them. */
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import { messageOf } from '../../../../src/index.js';
+import { messageOf } from '../../../../src/internal.js';
 import { allOf } from '../../../shared/async.js';
 import { ENGINE_MS } from '../../deadline.js';
 import { nameOf, plainPath, type Inspected } from '../../inspect.js';

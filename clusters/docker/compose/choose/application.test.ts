@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { databaseHints } from '../../../../runner/registry/built-ins.js';
-import type { Deployment, FaultlineError } from '../../../../src/index.js';
+import type { Deployment, FaultlineError } from '../../../../src/internal.js';
 import { projectOf } from '../../testing/compose-project.js';
 import { limitsOf } from '../copy/draft.js';
 import type { ImageFacts, Project } from '../read/project.js';

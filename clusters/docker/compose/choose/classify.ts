@@ -1,4 +1,4 @@
-import type { Deployment } from '../../../../src/index.js';
+import type { Deployment } from '../../../../src/internal.js';
 import type { Hints } from '../../../shared/choose/candidate.js';
 import { classifyServices, type Classified } from '../../../shared/choose/kinds.js';
 import { hintsFor } from '../../../shared/choose/last-resort.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { databaseHints } from '../../../../runner/registry/built-ins.js';
 import { hintOf, messageOf } from '../../../../src/errors.js';
-import type { Deployment } from '../../../../src/index.js';
+import type { Deployment } from '../../../../src/internal.js';
 import { projectOf } from '../../testing/compose-project.js';
 import { select } from './source.js';
 

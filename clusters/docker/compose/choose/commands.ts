@@ -1,6 +1,5 @@
 /** Gives services the commands of the test file. */
-import type { Deployment, ServiceCommand } from '../../../../src/index.js';
-import { argvOfLine, wordsIn } from '../../../../src/internal.js';
+import { argvOfLine, wordsIn, type Deployment, type ServiceCommand } from '../../../../src/internal.js';
 import { isNamedServer, partsOf } from '../../../shared/choose/application/parts.js';
 import type { Group } from '../../../shared/choose/kinds.js';
 import { refusal } from '../../../shared/choose/refusal.js';

@@ -1,5 +1,5 @@
 /** Recognizes dev containers, which only wait for someone to start the server in them. */
-import type { Deployment } from '../../../../src/index.js';
+import type { Deployment } from '../../../../src/internal.js';
 import { partsOf } from '../../../shared/choose/application/parts.js';
 import { imageName } from '../../../shared/choose/candidate.js';
 import { callsIn, lastPart } from '../../../shared/choose/command.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { databaseHints } from '../../../../runner/registry/built-ins.js';
-import type { Deployment } from '../../../../src/index.js';
+import type { Deployment } from '../../../../src/internal.js';
 import type { Kind } from '../../../shared/choose/kinds.js';
 import { hintedLayout, projectOf } from '../../testing/compose-project.js';
 import { classifyProject } from './classify.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Deployment } from '../../../../src/index.js';
+import type { Deployment } from '../../../../src/internal.js';
 import { hintedLayout, projectOf } from '../../testing/compose-project.js';
 
 /** The nodes with their ports. Those without clients are in parentheses. */

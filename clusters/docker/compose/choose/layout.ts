@@ -1,5 +1,4 @@
-import type { Deployment, Instance, Layout } from '../../../../src/index.js';
-import { instanceOf } from '../../../../src/internal.js';
+import { instanceOf, type Deployment, type Instance, type Layout } from '../../../../src/internal.js';
 import { chooseBesideHost } from '../../../shared/choose/application/beside-host.js';
 import { chooseApplication } from '../../../shared/choose/application/choose.js';
 import { asApplication } from '../../../shared/choose/application/parts.js';

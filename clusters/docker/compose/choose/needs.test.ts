@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { forClientFile } from '../../../../targets/deployment.js';
 import { databaseHints } from '../../../../runner/registry/built-ins.js';
-import type { FaultlineError, ServiceChoice } from '../../../../src/index.js';
+import type { FaultlineError, ServiceChoice } from '../../../../src/internal.js';
 import { refusal } from '../../../shared/choose/refusal.js';
 import { projectOf } from '../../testing/compose-project.js';
 import type { Project } from '../read/project.js';

@@ -1,4 +1,4 @@
-import type { Deployment, ServiceCommand } from '../../../../src/index.js';
+import type { Deployment, ServiceCommand } from '../../../../src/internal.js';
 import { isApplication, isClient, isProxy, type Classified, type Group } from '../../../shared/choose/kinds.js';
 import { withDependencies, type Project } from '../read/project.js';
 import { Relations, type Setup } from './relations.js';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Deployment } from '../../../../src/index.js';
+import type { Deployment } from '../../../../src/internal.js';
 import { hintedLayout, projectOf } from '../../testing/compose-project.js';
 
 const FILES = {

@@ -1,6 +1,5 @@
 /** Decides what happens in a copy before the application starts: its stores come up, and `prepare` runs. */
-import type { Deployment, ServiceCommand } from '../../../../src/index.js';
-import { andList, plural } from '../../../../src/internal.js';
+import { andList, plural, type Deployment, type ServiceCommand } from '../../../../src/internal.js';
 import { partsOf, usesDatabase } from '../../../shared/choose/application/parts.js';
 import { isClient, namesOf, type Classified, type Group } from '../../../shared/choose/kinds.js';
 import type { NodeService } from '../../../shared/choose/nodes.js';

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { messageOf, type Deployment } from '../../../../src/index.js';
+import { messageOf, type Deployment } from '../../../../src/internal.js';
 import { isNamedServer, partsOf } from '../../../shared/choose/application/parts.js';
 import { withHints, wordsOf, type Candidate, type Hints } from '../../../shared/choose/candidate.js';
 import { explainServices } from '../../../shared/choose/explain.js';

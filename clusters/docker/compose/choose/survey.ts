@@ -1,4 +1,4 @@
-import { FaultlineError, type DatabaseHints, type Deployment } from '../../../../src/index.js';
+import { FaultlineError, type DatabaseHints, type Deployment } from '../../../../src/internal.js';
 import { chooseNodes } from '../../../shared/choose/nodes.js';
 import type { Environment } from '../../engine/address.js';
 import { connectEngine } from '../../engine/connect.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Deployment } from '../../../../src/index.js';
+import type { Deployment } from '../../../../src/internal.js';
 import { hintedLayout, projectOf } from '../../testing/compose-project.js';
 
 const DATA = 'volumes: [{ type: volume, target: /data }]';
@@ -303,15 +303,12 @@ describe('the export tiers', () => {
     expect(layoutOf(project, { tiers: { data: ['db', 'mirror'] } }).guess?.doubtful).toEqual([]);
   });
 
-  it.each<[Record<string, string[]>, string | undefined]>([
-    [{ gold: ['support', 'backups'] }, undefined],
-    [{ gateway: ['s3a', 's3c'] }, 'the test has no service "s3c"'],
+  it.each<[Record<string, string[]>, string]>([
+    [{ gateway: ['s3a', 's3c'] }, 'names "s3c" in tiers, but there is no such service'],
     [{ basic: ['s3a'], pro: ['s3a', 'filer'] }, 'it names s3a twice'],
     [{ filer: ['s3a'] }, 'the tier filer does not contain the service of that name'],
-  ])('is ignored as %j', (tiers, flaw) => {
-    expect(tiersOf(OBJECT_STORE, { ...FILE, tiers })).toBe(OBJECT_TIERS);
-    const warnings = layoutOf(OBJECT_STORE, { ...FILE, tiers }).lines.filter((line) => line.startsWith('warning'));
-    expect(warnings).toEqual(flaw === undefined ? [] : [`warning: ignoring tiers of the client file, because ${flaw}`]);
+  ])('is refused as %j', (tiers, flaw) => {
+    expect(() => layoutOf(OBJECT_STORE, { ...FILE, tiers })).toThrow(flaw);
   });
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ServiceChoice } from '../../../../src/index.js';
+import type { ServiceChoice } from '../../../../src/internal.js';
 import { hintedLayout, projectOf } from '../../testing/compose-project.js';
 import { copyOf, type Copy } from './copy.js';
 import type { HostPath, Project } from '../read/project.js';

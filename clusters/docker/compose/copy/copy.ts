@@ -1,4 +1,4 @@
-import type { ServiceChoice } from '../../../../src/index.js';
+import type { ServiceChoice } from '../../../../src/internal.js';
 import type { Role } from '../../labels.js';
 import { confine } from './confine.js';
 import { Mounts } from './mounts.js';

@@ -1,4 +1,4 @@
-import type { Support } from '../../../../src/index.js';
+import type { Support } from '../../../../src/internal.js';
 import { DATA_DIR } from '../../holder.js';
 import { inMemory } from '../../power/mount.js';
 import type { Copy, PlacedNode } from './copy.js';

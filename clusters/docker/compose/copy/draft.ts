@@ -1,4 +1,4 @@
-import type { ClusterCapability, ProvisionRequest, Support } from '../../../../src/index.js';
+import type { ClusterCapability, ProvisionRequest, Support } from '../../../../src/internal.js';
 import { ENDING, stoppable, whyNotStopped } from '../../../shared/choose/tmpfs.js';
 import { needsLinks } from '../../../shared/links/means.js';
 import type { EngineFacts } from '../../engine/connect.js';

@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import type { Pack } from 'tar-stream';
-import { FaultlineError } from '../../../../src/index.js';
+import { FaultlineError } from '../../../../src/internal.js';
 import { allOf } from '../../../shared/async.js';
 import { reasonOf, removeContainer, withDeadline } from '../../deadline.js';
 import type { Engine } from '../../engine/connect.js';

@@ -1,7 +1,6 @@
 import { existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import type { Deployment } from '../../../../src/index.js';
-import { isSecretName, spawnSync } from '../../../../src/internal.js';
+import { isSecretName, spawnSync, type Deployment } from '../../../../src/internal.js';
 import { filesOfBuild } from '../read/build-context.js';
 import { textOf } from '../read/env-file.js';
 import { Mounts } from './mounts.js';

@@ -1,6 +1,6 @@
 /** Gives a copy its own view of the mounted folders that are too large to copy for every run. */
 import type Docker from 'dockerode';
-import type { ProvisionRequest } from '../../../../src/index.js';
+import type { ProvisionRequest } from '../../../../src/internal.js';
 import { withDeadline } from '../../deadline.js';
 import type { Engine } from '../../engine/connect.js';
 import { helperIdentity, labelsOf } from '../../labels.js';

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { FaultlineError } from '../../../../src/index.js';
+import { FaultlineError } from '../../../../src/internal.js';
 import { withDeadline } from '../../deadline.js';
 import { helperIdentity, labelsOf } from '../../labels.js';
 import { EXEC_TIMEOUT_MS, runOnce, type ExecRequest } from '../../program/exec.js';

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import { FaultlineError, type ClusterContext, type WriteCache } from '../../../../src/index.js';
+import { FaultlineError, type ClusterContext, type WriteCache } from '../../../../src/internal.js';
 import { allOf } from '../../../shared/async.js';
 import { GATE_AT, throughGate } from '../../../shared/power/boot-gate.js';
 import { withDeadline } from '../../deadline.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Random } from '../../../../src/index.js';
+import { Random } from '../../../../src/internal.js';
 import type { Engine } from '../../engine/connect.js';
 import type { ComposeFile } from '../read/project.js';
 import { withSubnets } from './subnets.js';

@@ -1,4 +1,4 @@
-import { messageOf, type ProvisionRequest } from '../../../../src/index.js';
+import { messageOf, type ProvisionRequest } from '../../../../src/internal.js';
 import { formatSubnet } from '../../../shared/links/subnet.js';
 import { withDeadline } from '../../deadline.js';
 import type { Engine } from '../../engine/connect.js';

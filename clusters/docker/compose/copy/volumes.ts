@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { FaultlineError } from '../../../../src/index.js';
+import { FaultlineError } from '../../../../src/internal.js';
 import { helperIdentity } from '../../labels.js';
 import { runOnce } from '../../program/exec.js';
 import { readText } from '../../program/files.js';

@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf, type ClusterContext, type ProvisionRequest } from '../../../../src/index.js';
+import { FaultlineError, messageOf, type ClusterContext, type ProvisionRequest } from '../../../../src/internal.js';
 import { allOf } from '../../../shared/async.js';
 import { withDeadline } from '../../deadline.js';
 import type { EngineNodeSpec } from '../../engine-node.js';

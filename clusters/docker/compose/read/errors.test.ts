@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { FaultlineError } from '../../../../src/index.js';
+import type { FaultlineError } from '../../../../src/internal.js';
 import { hiderOf } from './errors.js';
 import { resolveProject, type Compose } from './resolve.js';
 import { describeBlanks } from './unset.js';

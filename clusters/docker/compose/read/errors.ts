@@ -1,6 +1,13 @@
 import { relative } from 'node:path';
-import type { FaultlineError } from '../../../../src/index.js';
-import { isOrdinary, isSecretName, secretsIn, HIDDEN, redactor, type Program } from '../../../../src/internal.js';
+import {
+  HIDDEN,
+  isOrdinary,
+  isSecretName,
+  redactor,
+  secretsIn,
+  type FaultlineError,
+  type Program,
+} from '../../../../src/internal.js';
 import { refusal } from '../../../shared/choose/refusal.js';
 import type { Environment } from '../../engine/address.js';
 import { entriesIn, textOf } from './env-file.js';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { messageOf } from '../../../../src/index.js';
+import { messageOf } from '../../../../src/internal.js';
 import { connectEngine } from '../../engine/connect.js';
 import { imageId } from '../../image/request.js';
 import { runOnce } from '../../program/exec.js';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type Docker from 'dockerode';
-import { EXIT, FaultlineError, messageOf, type Pull } from '../../../../src/index.js';
+import { EXIT, FaultlineError, messageOf, type Pull } from '../../../../src/internal.js';
 import { addSetting, refusal, type Audience } from '../../../shared/choose/refusal.js';
 import { statusOf, withDeadline } from '../../deadline.js';
 import { imageId, mayPull } from '../../image/request.js';

@@ -1,8 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { lstatSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { FaultlineError, messageOf, within } from '../../../../src/index.js';
-import { ownCall, stretched, timeoutHint } from '../../../../src/internal.js';
+import { FaultlineError, messageOf, ownCall, stretched, timeoutHint, within } from '../../../../src/internal.js';
 import { refusal } from '../../../shared/choose/refusal.js';
 import { contextOf, describeAddress, engineAddress, type Environment } from '../../engine/address.js';
 import { hiderOf, unreadable, withoutNoise } from './errors.js';

@@ -1,13 +1,13 @@
 import type Docker from 'dockerode';
 import type {
+  ClientPlace,
   ClusterContext,
   ClusterParts,
   Endpoint,
   ProvisionRequest,
   StatementTap,
   WriteCache,
-} from '../../../../src/index.js';
-import type { ClientPlace } from '../../../../src/internal.js';
+} from '../../../../src/internal.js';
 import { allOf } from '../../../shared/async.js';
 import type { AgentClient } from '../../../shared/helpers/agent-requests.js';
 import { AgentClientLinks } from '../../../shared/links/agent-client-links.js';

@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import type Docker from 'dockerode';
-import type { ProvisionRequest } from '../../../../src/index.js';
+import type { ProvisionRequest } from '../../../../src/internal.js';
 import { withDeadline } from '../../deadline.js';
 import { helperIdentity, LABEL } from '../../labels.js';
 import { bridgeOf } from '../../network/direct.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { messageOf } from '../../../../src/index.js';
+import { messageOf } from '../../../../src/internal.js';
 import type { NodeService } from '../../../shared/choose/nodes.js';
 import type { Inspected } from '../../inspect.js';
 import { treeOf } from './activity.js';

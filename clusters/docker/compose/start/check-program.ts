@@ -1,5 +1,5 @@
 /** Recognizes a health check that cannot pass, because the image lacks its program. */
-import { FaultlineError } from '../../../../src/index.js';
+import { FaultlineError } from '../../../../src/internal.js';
 import { lastCheckOf, type Inspected } from '../../inspect.js';
 
 /** What Docker, Podman and the shells say about a missing program. The group is its name. */

@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os';
 import type Docker from 'dockerode';
-import type { ClusterContext, Endpoint, ProvisionRequest } from '../../../../src/index.js';
+import type { ClusterContext, Endpoint, ProvisionRequest } from '../../../../src/internal.js';
 import { allOf } from '../../../shared/async.js';
 import { bridgeOf, isDirect } from '../../network/direct.js';
 import { openTunnel } from '../../network/tunnel.js';

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { NS_PER_MS, type Clock } from '../../../../src/index.js';
+import { NS_PER_MS, type Clock } from '../../../../src/internal.js';
 import { lastCheckOf, type Inspected } from '../../inspect.js';
 import { execIn, type ExecRequest } from '../../program/exec.js';
 import { missingProgram } from './check-program.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { realClock } from '../../../../src/index.js';
+import { realClock } from '../../../../src/internal.js';
 import { everythingLabelled, sweepRun } from '../../clean.js';
 import { connectEngine } from '../../engine/connect.js';
 import { helperIdentity, LABEL } from '../../labels.js';

@@ -1,7 +1,6 @@
 /** Runs the `pre_start` hooks of a service. Compose's own containers for them would lack the run's labels. */
 import type Docker from 'dockerode';
-import type { ProvisionRequest } from '../../../../src/index.js';
-import { formatDuration, hide, quoteOfOutput, stretched } from '../../../../src/internal.js';
+import { formatDuration, hide, quoteOfOutput, stretched, type ProvisionRequest } from '../../../../src/internal.js';
 import { reasonOf, removeContainer, statusOf, withDeadline } from '../../deadline.js';
 import type { Inspected } from '../../inspect.js';
 import { helperIdentity } from '../../labels.js';

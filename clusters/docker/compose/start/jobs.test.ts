@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import type { ProvisionRequest } from '../../../../src/index.js';
+import type { ProvisionRequest } from '../../../../src/internal.js';
 import type { Inspected } from '../../inspect.js';
 import { SetupWatcher } from './jobs.js';
 import type { Source } from '../choose/source.js';

@@ -1,5 +1,12 @@
-import { FaultlineError, NS_PER_MS, type Jobs, type ProvisionRequest } from '../../../../src/index.js';
-import { lastOutput, stretched, traceMessage } from '../../../../src/internal.js';
+import {
+  FaultlineError,
+  lastOutput,
+  NS_PER_MS,
+  stretched,
+  traceMessage,
+  type Jobs,
+  type ProvisionRequest,
+} from '../../../../src/internal.js';
 import { addSetting } from '../../../shared/choose/refusal.js';
 import { inspect, serviceOf, type Inspected } from '../../inspect.js';
 import { LABEL } from '../../labels.js';

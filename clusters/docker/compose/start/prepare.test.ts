@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { databaseHints } from '../../../../runner/registry/built-ins.js';
-import type { ServiceCommand } from '../../../../src/index.js';
+import type { ServiceCommand } from '../../../../src/internal.js';
 import { projectOf } from '../../testing/compose-project.js';
 import { select } from '../choose/source.js';
 import { copyOf } from '../copy/copy.js';

@@ -1,8 +1,18 @@
 /** Starts the stores of a copy and runs the commands of `prepare`, before the application starts. */
 import { PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf, NS_PER_MS, type ProvisionRequest } from '../../../../src/index.js';
-import { argvOfLine, formatDuration, hide, LOOK_BACK, quoteOfOutput, stretched } from '../../../../src/internal.js';
+import {
+  argvOfLine,
+  FaultlineError,
+  formatDuration,
+  hide,
+  LOOK_BACK,
+  messageOf,
+  NS_PER_MS,
+  quoteOfOutput,
+  stretched,
+  type ProvisionRequest,
+} from '../../../../src/internal.js';
 import { withDeadline } from '../../deadline.js';
 import { serviceOf, type Inspected } from '../../inspect.js';
 import { labelsOf } from '../../labels.js';

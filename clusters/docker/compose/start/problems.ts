@@ -1,4 +1,4 @@
-import type { Deployment, Instance } from '../../../../src/index.js';
+import type { Deployment, Instance } from '../../../../src/internal.js';
 import type { NodeService } from '../../../shared/choose/nodes.js';
 import { addSetting, settingsFile, type Audience } from '../../../shared/choose/refusal.js';
 import { lastCheckOf, type Inspected } from '../../inspect.js';

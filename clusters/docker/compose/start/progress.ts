@@ -1,4 +1,4 @@
-import { NS_PER_MS, type Clock } from '../../../../src/index.js';
+import { NS_PER_MS, type Clock } from '../../../../src/internal.js';
 import type { PlacedNode } from '../copy/copy.js';
 
 /** A diagnosis reads logs and lists processes, which is too slow for every poll. */

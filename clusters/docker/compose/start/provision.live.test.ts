@@ -10,7 +10,7 @@ import {
   type FaultlineError,
   type Node,
   type ProvisionRequest,
-} from '../../../../src/index.js';
+} from '../../../../src/internal.js';
 import { everythingLabelled } from '../../clean.js';
 import { connectEngine } from '../../engine/connect.js';
 import { ensureImage } from '../../image/ensure.js';

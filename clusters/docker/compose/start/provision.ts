@@ -1,4 +1,4 @@
-import type { ClusterContext, ClusterParts, ProvisionRequest } from '../../../../src/index.js';
+import type { ClusterContext, ClusterParts, ProvisionRequest } from '../../../../src/internal.js';
 import { allOf } from '../../../shared/async.js';
 import { refusal } from '../../../shared/choose/refusal.js';
 import type { AgentClient } from '../../../shared/helpers/agent-requests.js';

@@ -1,8 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
-import { messageOf, type ProvisionRequest } from '../../../../src/index.js';
-import { hide } from '../../../../src/internal.js';
+import { hide, messageOf, type ProvisionRequest } from '../../../../src/internal.js';
 import type { Inspected } from '../../inspect.js';
 import { readLog } from '../../program/log.js';
 

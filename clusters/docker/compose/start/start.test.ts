@@ -1,6 +1,6 @@
 import { pack } from 'tar-stream';
 import { expect, it } from 'vitest';
-import { realClock, type ProvisionRequest } from '../../../../src/index.js';
+import { realClock, type ProvisionRequest } from '../../../../src/internal.js';
 import type { Inspected } from '../../inspect.js';
 import { LABEL } from '../../labels.js';
 import type { Copy } from '../copy/copy.js';

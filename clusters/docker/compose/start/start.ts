@@ -1,17 +1,20 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf, type Jobs, type ProvisionRequest } from '../../../../src/index.js';
 import {
+  FaultlineError,
   hide,
   hintForEmptyCopy,
   lastOutput,
   loggedError,
   LOOK_BACK,
+  messageOf,
+  PATIENCE_MS,
   quoteOfOutput,
   quoteOfServer,
   stretched,
   unstretched,
-  PATIENCE_MS,
+  type Jobs,
+  type ProvisionRequest,
 } from '../../../../src/internal.js';
 import { mentionedIn } from '../../../shared/choose/hosts.js';
 import { withDeadline } from '../../deadline.js';

@@ -1,6 +1,5 @@
 import type Docker from 'dockerode';
-import { NS_PER_MS, type ProvisionRequest } from '../../../../src/index.js';
-import { stretched } from '../../../../src/internal.js';
+import { NS_PER_MS, stretched, type ProvisionRequest } from '../../../../src/internal.js';
 import { EXEC_TIMEOUT_MS, execIn } from '../../program/exec.js';
 import type { Store } from '../choose/preparation.js';
 import type { PlacedNode } from '../copy/copy.js';

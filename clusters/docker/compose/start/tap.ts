@@ -1,5 +1,5 @@
 /** Puts a proxy for the application's statements in front of each database of a copy. */
-import { messageOf } from '../../../../src/index.js';
+import { messageOf } from '../../../../src/internal.js';
 import { allOf } from '../../../shared/async.js';
 import type { StatementRoute } from '../../../shared/choose/nodes.js';
 import { unreadable } from '../../../shared/statements/dialects.js';

@@ -1,4 +1,4 @@
-import type { Deployment, FrontTier } from '../../../../src/index.js';
+import type { Deployment, FrontTier } from '../../../../src/internal.js';
 import { namesOf, type Classified, type Group } from '../kinds.js';
 import type { Mentions } from '../mentions.js';
 import { byPurpose } from '../purpose.js';

@@ -1,6 +1,5 @@
 /** Chooses the nodes of a project whose application runs on the host, where `--start` starts it. */
-import type { Deployment } from '../../../../src/index.js';
-import { andList } from '../../../../src/internal.js';
+import { andList, type Deployment } from '../../../../src/internal.js';
 import { namesOf, type Classified, type Group } from '../kinds.js';
 import type { Mentions } from '../mentions.js';
 import { nodeOf, type Choice, type NodeService } from '../nodes.js';

@@ -1,6 +1,5 @@
 /** Chooses the nodes of a web application, and says which of them faults must not kill. */
-import type { Deployment, Guess } from '../../../../src/index.js';
-import { orList } from '../../../../src/internal.js';
+import { orList, type Deployment, type Guess } from '../../../../src/internal.js';
 import { namesOf, type Classified, type Group } from '../kinds.js';
 import type { Mentions } from '../mentions.js';
 import { nodeOf, type Choice, type NodeService } from '../nodes.js';

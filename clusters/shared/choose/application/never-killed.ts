@@ -1,5 +1,5 @@
 /** Decides which services of an application no fault may kill, and tells the user. */
-import type { Deployment } from '../../../../src/index.js';
+import type { Deployment } from '../../../../src/internal.js';
 import type { Classified, Group } from '../kinds.js';
 import { tmpfsUseOf } from '../tmpfs.js';
 import type { Application } from './application.js';

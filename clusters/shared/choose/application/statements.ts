@@ -1,6 +1,6 @@
 /** Tells which databases of an application can have a proxy for its statements, and whose connections it gets. */
 import { isIP } from 'node:net';
-import type { Protocol } from '../../../../src/index.js';
+import type { Protocol } from '../../../../src/internal.js';
 import { namesOf, type Classified, type Group } from '../kinds.js';
 import type { StatementRoute } from '../nodes.js';
 import type { Application } from './application.js';

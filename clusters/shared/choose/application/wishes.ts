@@ -1,5 +1,5 @@
 /** Finds the services that the test file of an application names, and refuses those that cannot play their part. */
-import type { Deployment } from '../../../../src/index.js';
+import type { Deployment } from '../../../../src/internal.js';
 import { productOf, startsAsUsual } from '../candidate.js';
 import { namesOf, type Group } from '../kinds.js';
 import { refusal } from '../refusal.js';

@@ -1,4 +1,4 @@
-import { FaultlineError } from '../../../../src/index.js';
+import { FaultlineError } from '../../../../src/internal.js';
 
 /** The layout needed to patch a vDSO (vdso(7)). Positions are relative to its start. */
 export interface VdsoImage {

@@ -1,5 +1,5 @@
 import { closeSync, openSync, readFileSync, readSync, writeSync, readdirSync } from 'node:fs';
-import { FaultlineError, messageOf } from '../../../../src/index.js';
+import { FaultlineError, messageOf } from '../../../../src/internal.js';
 import { tryOr } from '../../fallback.js';
 import {
   CHOICE_AT,

@@ -1,4 +1,4 @@
-import { FaultlineError, messageOf } from '../../../../src/index.js';
+import { FaultlineError, messageOf } from '../../../../src/internal.js';
 import { readOrEmpty } from '../../fallback.js';
 import { ProcessClock } from './process-clock.js';
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';

@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { realClock } from '../../../../src/index.js';
+import { realClock } from '../../../../src/internal.js';
 import {
   AGENT_REQUESTS,
   type AgentClient,

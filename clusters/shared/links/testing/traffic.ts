@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { within } from '../../../../src/index.js';
+import { within } from '../../../../src/internal.js';
 import type { ProbeResult } from '../../helpers/agent-requests.js';
 import { entering, inside, type TestNetwork, type TestNode } from './netns.js';
 

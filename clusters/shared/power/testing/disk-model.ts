@@ -1,5 +1,5 @@
 /** What a disk may hold after a power failure, worked out with whole copies of every file and of all names. */
-import type { PowerCut } from '../../../../src/index.js';
+import type { PowerCut } from '../../../../src/internal.js';
 
 const PAGE = 4096;
 const WRITE_BACK_MS = 30_000;

@@ -1,7 +1,7 @@
 /** Runs random programs, with many power failures each, on the layer and on its model. */
 import * as fs from 'node:fs';
 import fc from 'fast-check';
-import { messageOf, type PowerLoss } from '../../../../src/index.js';
+import { messageOf, type PowerLoss } from '../../../../src/internal.js';
 import { DiskModel, isSame, isWithin, SYMLINK_TARGET } from './disk-model.js';
 import type { Action, Chance, Kind, Listing, ModelCut } from './disk-model.js';
 

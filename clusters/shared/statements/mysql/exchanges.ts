@@ -1,5 +1,5 @@
 /** Pairs the commands of a connection with their answers, from the login on. */
-import type { Reply } from '../../../../src/index.js';
+import type { Reply } from '../../../../src/internal.js';
 import { MAX_UNANSWERED } from '../clip.js';
 import { Queue } from '../queue.js';
 import type { Awaited, Conversation } from '../reader.js';

@@ -1,5 +1,5 @@
 /** Reads the parameters in the commands of a client. */
-import type { StatementValue } from '../../../../src/index.js';
+import type { StatementValue } from '../../../../src/internal.js';
 import { MAX_VALUES } from '../clip.js';
 import type { Fields } from './fields.js';
 import type { Prepared } from './prepared.js';

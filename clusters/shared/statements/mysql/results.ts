@@ -1,5 +1,5 @@
 /** Reads the answer to a statement, which has one result or several. */
-import type { StatementValue } from '../../../../src/index.js';
+import type { StatementValue } from '../../../../src/internal.js';
 import { definitions, type Answer, type Session } from './answers.js';
 import { Fields } from './fields.js';
 import type { Prepared } from './prepared.js';

@@ -1,5 +1,5 @@
 /** Turns parameters and columns into text. */
-import type { StatementValue } from '../../../../src/index.js';
+import type { StatementValue } from '../../../../src/internal.js';
 import { clipValue, hexValue, MAX_VALUES } from '../clip.js';
 import { Fields } from './fields.js';
 

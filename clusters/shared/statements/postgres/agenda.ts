@@ -1,4 +1,4 @@
-import type { StatementValue } from '../../../../src/index.js';
+import type { StatementValue } from '../../../../src/internal.js';
 import { MAX_UNANSWERED } from '../clip.js';
 import { Queue } from '../queue.js';
 import type { Batch } from './batch.js';

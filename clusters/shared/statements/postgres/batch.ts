@@ -1,4 +1,4 @@
-import type { Reply, StatementValue } from '../../../../src/index.js';
+import type { Reply, StatementValue } from '../../../../src/internal.js';
 import { MAX_TEXT_BYTES, MAX_VALUES } from '../clip.js';
 import type { Awaited, Conversation } from '../reader.js';
 

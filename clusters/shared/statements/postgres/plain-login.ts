@@ -1,5 +1,4 @@
-import type { Endpoint } from '../../../../src/index.js';
-import { stretched } from '../../../../src/internal.js';
+import { stretched, type Endpoint } from '../../../../src/internal.js';
 import { dial } from '../sockets.js';
 import { Fields } from './fields.js';
 import { bodyBytes, HEADER_BYTES, MAX_HEAD_BYTES, typeOf } from './header.js';

@@ -1,4 +1,4 @@
-import type { Reply } from '../../../../src/index.js';
+import type { Reply } from '../../../../src/internal.js';
 import type { Framing } from '../frames.js';
 import type { Conversation } from '../reader.js';
 import type { Agenda, Task } from './agenda.js';

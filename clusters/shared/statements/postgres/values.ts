@@ -1,4 +1,4 @@
-import type { StatementValue } from '../../../../src/index.js';
+import type { StatementValue } from '../../../../src/internal.js';
 import { clipValue, hexValue } from '../clip.js';
 import type { Fields } from './fields.js';
 

@@ -1,4 +1,4 @@
-import type { Reply } from '../../../../src/index.js';
+import type { Reply } from '../../../../src/internal.js';
 import { MAX_UNANSWERED, MAX_VALUES } from '../clip.js';
 import { Queue } from '../queue.js';
 import { TLS_HANDSHAKE, type Awaited, type Conversation, type Dialect, type Reader } from '../reader.js';

@@ -1,4 +1,4 @@
-import type { StatementValue } from '../../../../src/index.js';
+import type { StatementValue } from '../../../../src/internal.js';
 import { clipValue, MAX_VALUE_BYTES } from '../clip.js';
 
 const CR = 0x0d;

@@ -2,7 +2,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import type { Reply, Statement, StatementGate, StatementValue } from '../../../../src/index.js';
+import type { Reply, Statement, StatementGate, StatementValue } from '../../../../src/internal.js';
 import { Exchange, type Side, type Watch } from '../exchange.js';
 import type { Outlet } from '../lane.js';
 import type { Dialect } from '../reader.js';

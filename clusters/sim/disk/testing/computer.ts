@@ -1,4 +1,4 @@
-import { Random, type FileSystem, type OpenFile } from '../../../../src/index.js';
+import { Random, type FileSystem, type OpenFile } from '../../../../src/internal.js';
 import { DISK_MODEL, SimDisk, type DiskModel } from '../index.js';
 import { TestMachine, type TestLife } from './machine.js';
 

@@ -45,6 +45,6 @@ export function endingAt(results: StoredResults, plan: StoredPlan): StoredPlan {
 function examplesOf(results: StoredResults, name: string): readonly Anomaly[] {
   const nodes = new NodeNames(results).all;
   const findings = results.checkers.flatMap(({ valid, anomalies }) => (valid === false ? anomalies : []));
-  // In an older run, the same finding may have neither a title nor a quote.
+  // The name may come from a finding that has neither a title nor a quote.
   return findings.filter((finding) => [finding, { kind: finding.kind }].some((each) => nameOf(each, nodes) === name));
 }

@@ -1,7 +1,7 @@
 /** Runs of any length in which every round has all that the causes look at. Times are in seconds. */
 import type { Event } from '../../../../checkers/testing/run-events.js';
 import { cut, fault, historyOf, leads, note } from '../../../../checkers/testing/tiered-runs.js';
-import { TRAITS_OF_OLD_RUNS } from '../../../../src/history/harm.js';
+import { USUAL_TRAITS } from '../../../../src/history/harm.js';
 import type { History } from '../../../../src/history/history.js';
 import { syntheticRun } from '../../../report/testing/synthetic-run.js';
 import type { LogSize, NodeLog } from '../../../store/log-growth.js';
@@ -45,7 +45,7 @@ export function nightRun(night: Night, rounds: number): { plan: StoredPlan; hist
     workload: night.workload,
     nodes: night.nodes,
     nemeses: ['partition', 'power', 'disk'],
-    nemesisTraits: { ...TRAITS_OF_OLD_RUNS, disk: { needs: [night.damagesFiles ? 'disk-damage' : 'slow-disk'] } },
+    nemesisTraits: { ...USUAL_TRAITS, disk: { needs: [night.damagesFiles ? 'disk-damage' : 'slow-disk'] } },
     livenessBoundMs: 10_000,
     rounds: [],
     sequences: ['storm'],

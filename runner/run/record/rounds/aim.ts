@@ -59,7 +59,6 @@ export function orderFor({ at, beside = 'any' }: Step, nodes: readonly string[],
     others: (node) => !same.includes(node),
     rest: (node) => !hit.includes(node),
     front: (node) => front.includes(node),
-    arbiter: () => true,
     any: () => true,
   };
   const rank = (node: string): number =>

@@ -133,8 +133,7 @@ export class Prober {
   /** Divides each set of nodes into minorities. One cut takes a minority of each set. */
   #minorities(sets: readonly (readonly string[])[], { steps }: Round): (readonly string[])[] {
     const { cluster, system, paces, tiers } = this.context.recording.run;
-    const isAllowed =
-      paces?.['partition'] === undefined && system.unbearable?.[CUT_MINORITY.replace('/', ' ')] === undefined;
+    const isAllowed = paces?.['partition'] === undefined && system.unbearable?.[CUT_MINORITY] === undefined;
     const cutsSeveral = isAllowed && steps[0]?.fault.startsWith('partition/') === true && cluster.nodes.length >= 5;
     if (!cutsSeveral) return divided(sets.flat(), 1);
     if (tiers === undefined) return divided(sets.flat(), minoritySize(cluster.nodes.length));

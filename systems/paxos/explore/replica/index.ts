@@ -1,4 +1,4 @@
-import { explore, FaultlineError, type Exploration } from '../../../../src/index.js';
+import { explore, FaultlineError, type Exploration } from '../../../../src/internal.js';
 import { configProblem } from '../../core/index.js';
 import { replicaModel } from './model.js';
 import { configOf, REPLICA_BUGS } from './scope.js';

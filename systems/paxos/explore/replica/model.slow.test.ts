@@ -1,6 +1,6 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { exploreToEnd, type ExploreResult } from '../../../../src/index.js';
+import { exploreToEnd, type ExploreResult } from '../../../../src/internal.js';
 import { replicaExploration } from './index.js';
 import { REPLICA_BUGS } from './scope.js';
 

@@ -3,7 +3,7 @@
  * messages sent, values accepted, and requests made and answered. Messages can be delayed, reordered, duplicated or
  * lost. A node can crash between turns or during a write, and restarts from its disk.
  */
-import type { Emit, Fingerprint, Model } from '../../../../src/index.js';
+import type { Emit, Fingerprint, Model } from '../../../../src/internal.js';
 import { addNumbers, hasNumber, numbersIn } from './bits.js';
 import { ClusterInvariants } from './cluster-invariants.js';
 import { Facts, factText } from './facts.js';

@@ -1,4 +1,4 @@
-import { explore, type Exploration } from '../../../../src/index.js';
+import { explore, type Exploration } from '../../../../src/internal.js';
 import { synodModel } from './model.js';
 import { SYNOD_MUTANTS, type SynodMutant, type SynodScope } from './scope.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { explore, exploreToEnd, type ExploreResult } from '../../../../src/index.js';
+import { explore, exploreToEnd, type ExploreResult } from '../../../../src/internal.js';
 import { synodModel } from './model.js';
 import { SYNOD_MUTANTS, type SynodMutant, type SynodScope } from './scope.js';
 

@@ -7,7 +7,7 @@
  * Steps are counted as in TLC: one for each way to satisfy an action's existential quantifiers, even if several lead to
  * the same state.
  */
-import type { Emit, Fingerprint, Model } from '../../../../src/index.js';
+import type { Emit, Fingerprint, Model } from '../../../../src/internal.js';
 import { changesBetween, labelsOf, type Labels } from './labels.js';
 import { bitsOf, layoutOf, packAcceptor, withBit, type Layout, type SynodState } from './layout.js';
 import { proposable, quorumsOf, type Quorum } from './proposable.js';

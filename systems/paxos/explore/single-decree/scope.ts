@@ -1,4 +1,4 @@
-import { FaultlineError } from '../../../../src/index.js';
+import { FaultlineError } from '../../../../src/internal.js';
 
 /** Each mutant drops one rule of single-decree Paxos. `ballots` is the number of ballots needed to expose it. */
 export const SYNOD_MUTANTS = [

@@ -1,4 +1,4 @@
-import type { FileSystem } from '../../../../src/index.js';
+import type { FileSystem } from '../../../../src/internal.js';
 
 const COUNTED = new Set(['makeFolder', 'open', 'rename', 'remove', 'syncFolder', 'write', 'truncate', 'sync', 'close']);
 

@@ -1,5 +1,5 @@
 import type { TestLife, TestMachine } from '../../../../clusters/sim/disk/testing/machine.js';
-import type { FileSystem, Random } from '../../../../src/index.js';
+import type { FileSystem, Random } from '../../../../src/internal.js';
 import { openDataFolder } from '../../../shared/disk/data-folder.js';
 import type { WalRecord } from '../../core/index.js';
 import { Storage } from '../storage.js';

@@ -1,6 +1,6 @@
 import { DISK_MODEL, SimDisk } from '../../../../clusters/sim/disk/index.js';
 import { TestMachine } from '../../../../clusters/sim/disk/testing/machine.js';
-import { messageOf, Random, type DiskFault } from '../../../../src/index.js';
+import { messageOf, Random, type DiskFault } from '../../../../src/internal.js';
 import { initDataFolder } from '../../../shared/disk/data-folder.js';
 import { isFull, ServerError } from '../../../shared/failure.js';
 import { Fuse } from './fuse.js';

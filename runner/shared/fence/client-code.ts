@@ -2,21 +2,21 @@
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { basename } from 'node:path';
-import { isRecord } from '../history/is-record.js';
-import { clientCode } from '../control/native-clients.js';
-import { asClient, builtFile, noteClientFile, reachInScope, reachServed } from './callers.js';
-import { canStart, gateChildren, type ChildGate } from './child-gate.js';
-import { clientFence, overhear } from './client-fence.js';
-import { gateDatagrams, type DatagramGate } from './datagram-gate.js';
+import { isRecord } from '../../../src/history/is-record.js';
+import { clientCode } from '../../../src/control/native-clients.js';
+import { asClient, builtFile, noteClientFile, reachInScope, reachServed } from '../../../src/fence/callers.js';
+import { canStart, gateChildren, type ChildGate } from '../../../src/fence/child-gate.js';
+import { clientFence, overhear } from '../../../src/fence/client-fence.js';
+import { gateDatagrams, type DatagramGate } from '../../../src/fence/datagram-gate.js';
 import { declaredIn } from './declared.js';
-import { Deputy } from './deputy.js';
-import { KernelFence, supervisorOf, type Argv } from './kernel-fence.js';
-import { watchOwnServers } from './listeners.js';
-import type { Connection } from './places.js';
+import { Deputy } from '../../../src/fence/deputy.js';
+import { KernelFence, supervisorOf, type Argv } from '../../../src/fence/kernel-fence.js';
+import { watchOwnServers } from '../../../src/fence/listeners.js';
+import type { Connection } from '../../../src/fence/places.js';
 import { holdThisProcess } from './process-fence.js';
-import { isOpen, reachOfFile, reachOfRun, type Reach } from './reach.js';
-import { gateSockets, type Choose, type SocketGate } from './socket-gate.js';
-import { answerThreads, giveToNextThread, type ThreadSettings } from './threads.js';
+import { isOpen, reachOfFile, reachOfRun, type Reach } from '../../../src/fence/reach.js';
+import { gateSockets, type Choose, type SocketGate } from '../../../src/fence/socket-gate.js';
+import { answerThreads, giveToNextThread, type ThreadSettings } from '../../../src/fence/threads.js';
 
 type Module = Readonly<Record<string, unknown>>;
 

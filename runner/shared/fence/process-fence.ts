@@ -3,10 +3,10 @@
  * cannot be undone. `fence-supervisor/router.py` keeps it from the programs that faultline starts for its own work.
  */
 import { closeSync, readSync } from 'node:fs';
-import { messageOf } from '../errors.js';
-import { supervisorCommand, type KernelFence } from './kernel-fence.js';
-import { call, giveUpPrivileges, loadFilter, send, socketPair } from './libc.js';
-import { spawn, spawnSync } from './own-work.js';
+import { messageOf } from '../../../src/errors.js';
+import { supervisorCommand, type KernelFence } from '../../../src/fence/kernel-fence.js';
+import { call, giveUpPrivileges, loadFilter, send, socketPair } from '../../../src/fence/libc.js';
+import { spawn, spawnSync } from '../../../src/fence/own-work.js';
 
 /** What the router says before there is a filter. */
 interface Filter {
