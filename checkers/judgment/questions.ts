@@ -119,7 +119,8 @@ class Suspect {
       odd: asRecorded ? [] : this.#nearestFirst(oddOutcomesIn(table)),
       missing: asRecorded ? [] : missingResultDoubts(table, isOwnModel, this.#blamed),
       mayBeKeyed: !asRecorded && !hasFixedValues,
-      mayStartFilled: init === undefined && !isOwnModel && !hasFixedValues,
+      mayStartFilled: init === undefined && !isOwnModel,
+      hasFixedStart: hasFixedValues,
     });
   }
 
@@ -172,8 +173,8 @@ class Suspect {
   }
 
   /** Whether a guess changes only outcomes, and none on the key of the violation. */
-  #leavesKeyAlone({ changed, init, keyed }: Guess & Pick<Doubt, 'changed'>): boolean {
-    if (changed === undefined || init !== undefined || keyed !== undefined || !this.#hasGuiltyKey()) return false;
+  #leavesKeyAlone({ changed }: Pick<Doubt, 'changed'>): boolean {
+    if (changed === undefined || !this.#hasGuiltyKey()) return false;
     return !changed.some((row) => this.#isOfBlamedKey(row));
   }
 

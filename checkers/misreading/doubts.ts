@@ -6,6 +6,7 @@ import type { Operation, OpTable } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { keyGuesses, startGuesses, type Guess } from './guesses.js';
 import { isBlank } from './initial-states.js';
+import { leftoverGuesses } from './leftovers.js';
 import { asUnknown, type OddOutcome } from './outcomes.js';
 
 /** A guess that withholds the verdict if the history has no violation under it. */
@@ -17,8 +18,8 @@ export interface Doubt extends Guess {
   readonly cause: string;
   /** The option that rules the guess out, and when to use it. */
   readonly denial: { readonly option: 'initial' | 'asRecorded'; readonly condition: string };
-  /** The rows whose outcomes it changes. */
-  readonly changed?: readonly number[];
+  /** The rows whose outcomes it changes, if it changes nothing else. */
+  readonly changed?: readonly number[] | undefined;
 }
 
 /** What is open about a history. */
@@ -30,6 +31,8 @@ export interface Openness {
   readonly missing: readonly Doubt[];
   readonly mayBeKeyed: boolean;
   readonly mayStartFilled: boolean;
+  /** Set if no option can give the model another initial state. */
+  readonly hasFixedStart: boolean;
 }
 
 /** The doubts about a history, and their combinations. None comes before a part of it. */
@@ -42,7 +45,7 @@ export function doubtsAbout(table: OpTable, sample: () => readonly Operation[], 
   let doubts = outcomeDoubts(table, open.odd);
   if (open.missing.length > 0) doubts = withOthers(doubts, () => open.missing);
   if (open.mayBeKeyed) doubts = withOthers(doubts, keyDoubts);
-  if (open.mayStartFilled) doubts = withOthers(doubts, (operations) => startDoubts(operations, open.model, table));
+  if (open.mayStartFilled) doubts = withOthers(doubts, (operations) => startDoubts(operations, open, table));
   return doubts;
 }
 
@@ -74,11 +77,14 @@ function keyDoubts(sample: readonly Operation[]): readonly Doubt[] {
   }));
 }
 
-function startDoubts(sample: readonly Operation[], model: string, { hasTime = true }: OpTable): readonly Doubt[] {
+function startDoubts(sample: readonly Operation[], open: Openness, { hasTime = true }: OpTable): readonly Doubt[] {
+  const { model, hasFixedStart } = open;
+  const starts = hasFixedStart ? [] : startGuesses(sample, model, undefined);
   // Without real time, nothing was read before a write, so only the usual values of new keys are credible.
-  const guesses = startGuesses(sample, model, undefined).filter(({ init }) => hasTime || isBlank(init?.value));
+  const guesses = starts.filter(({ init }) => hasTime || isBlank(init?.value));
+  const leftovers = hasTime ? leftoverGuesses(sample, model) : [];
   const start = model.endsWith('mutex') ? 'starts out free' : 'starts empty';
-  return guesses.map((guess) => ({
+  return [...guesses, ...leftovers].map((guess) => ({
     ...guess,
     brief: 'The verdict depends on the initial state.',
     cause: `shows a violation only if the object ${start}`,
@@ -91,6 +97,7 @@ function both(first: Doubt, second: Doubt): Doubt {
     const rewritten = first.rewrite?.(operations) ?? operations;
     return second.rewrite?.(rewritten) ?? rewritten;
   };
-  const changed = first.changed && second.changed && { changed: [...first.changed, ...second.changed] };
-  return { ...second, ...first, ...changed, question: `${first.question} ${second.question}`, rewrite };
+  const changed = first.changed && second.changed && [...first.changed, ...second.changed];
+  const edit = first.edit && second.edit && { edit: `${first.edit}, and ${second.edit}` };
+  return { ...second, ...first, ...edit, changed, question: `${first.question} ${second.question}`, rewrite };
 }

@@ -5,8 +5,6 @@ import { isRead, microOpsOf } from '../linearizable/micro-ops.js';
 const BLANK: readonly string[] = ['0', '-1', '""', 'false', '[]', '{}'];
 const READS: readonly string[] = ['read', 'get', 'balances'];
 const REMOVALS: readonly string[] = ['dequeue', 'pop', 'extract-min'];
-/** A strange value that is seen only after writes must be seen this often. Otherwise it is more likely garbage. */
-const OFTEN = 3;
 /**
  * A value that is written this often belongs to a small range, in which the initial value may lie too. A single early
  * read of it is still more likely a violation.
@@ -37,30 +35,31 @@ type EarlyReads = ReadonlyMap<string, readonly Access[]>;
  * stands for the model's own. A value that a failed or later write explains is a finding, and is not offered.
  */
 export function initialStates(model: string, operations: readonly Operation[]): readonly unknown[] {
-  const all = operations.flatMap((operation) => accessesOf(operation, model));
-  const byKey = groupBy(all, ({ key }) => key);
-  const writers = groupBy(all.filter(isWrite), ({ argument }) => canonical(argument));
-  const early = groupBy([...byKey.values()].flatMap(earlyReads), ({ result }) => canonical(result));
-  const states: unknown[] = [];
-  const likeliestByKey: [string, unknown][] = [];
-  for (const [key, accesses] of byKey) {
-    const ofKey = statesOf(model, accesses, writers, early);
-    for (const state of ofKey) states.push(state);
-    if (ofKey[0] !== undefined) likeliestByKey.push([String(key), ofKey[0]]);
-  }
-  if (early.size > 0) states.push(undefined);
-  // Among the many reads of transactions, a single strange value is more likely garbage.
-  const isCredible = (state: unknown): boolean =>
-    model !== 'multi-register' || state === undefined || isBlank(state) || isReadAgain(state, early);
-  const distinct = [...new Map(states.filter(isCredible).map((state) => [canonical(state), state])).values()].slice(
-    0,
-    MAX_STATES,
-  );
-  const mayDifferByKey = model === 'multi-register' && likeliestByKey.length > 1;
-  return mayDifferByKey ? [...distinct, Object.fromEntries(likeliestByKey)] : distinct;
+  const byKey = [...statesByKey(model, operations)];
+  const states = byKey.flatMap(([, ofKey]) => ofKey);
+  const distinct = [...new Map(states.map((state) => [canonical(state), state])).values()].slice(0, MAX_STATES);
+  const likeliest = byKey.flatMap(([key, [state]]) => (state === undefined ? [] : [[String(key), state] as const]));
+  return model === 'multi-register' && likeliest.length > 0 ? [...distinct, Object.fromEntries(likeliest)] : distinct;
 }
 
-/** The possible initial states of one key, the most likely first. */
+/** The same for each key, the most likely first. */
+export function statesByKey(model: string, operations: readonly Operation[]): ReadonlyMap<unknown, readonly unknown[]> {
+  const all = operations.flatMap((operation) => accessesOf(operation, model));
+  const byKey = groupBy(all, ({ key }) => key);
+  const writers = writersAmong(all);
+  const early = groupBy([...byKey.values()].flatMap(earlyReads), ({ result }) => canonical(result));
+  const statesIn = (accesses: readonly Access[]): readonly unknown[] => [
+    ...statesOf(model, accesses, writers, early),
+    ...(earlyReads(accesses).length > 0 ? [undefined] : []),
+  ];
+  return new Map([...byKey].map(([key, accesses]) => [key, statesIn(accesses)]));
+}
+
+function writersAmong(accesses: readonly Access[]): Writers {
+  return groupBy(accesses.filter(isWrite), ({ argument }) => canonical(argument));
+}
+
+/** The states of one key other than the model's own. */
 function statesOf(model: string, accesses: readonly Access[], writers: Writers, early: EarlyReads): readonly unknown[] {
   if (model.endsWith('counter')) {
     const firstRead = accesses.find(isSuccessfulRead);
@@ -68,10 +67,12 @@ function statesOf(model: string, accesses: readonly Access[], writers: Writers, 
   }
   if (model.endsWith('mutex')) return holdersBefore(accesses[0] as Access, model);
   if (model === 'set' || model === 'append-list') return elementsBefore(accesses, writers);
+  // Each list may number its elements from 1.
+  if (model === 'list-append') return elementsBefore(accesses, writersAmong(accesses));
   const strangeRemovals = accesses.filter(
     ({ f, type, result }) => type === 'ok' && REMOVALS.includes(f) && isStrange(result, writers),
   );
-  if (strangeRemovals.length > 0) return contentsBefore(strangeRemovals, accesses, model);
+  if (strangeRemovals.length > 0) return contentsBefore(strangeRemovals, model);
   const firstInDoubt = accesses.find((one) => isWrite(one) && (one.type ?? 'info') === 'info');
   return earlyReads(accesses)
     .filter((read) => mayBeInitialValue(read, writers, early) && !mayBeGarbledWrite(read, firstInDoubt, early))
@@ -86,21 +87,14 @@ function holdersBefore({ f, type, argument }: Access, model: string): readonly u
 
 /** A set or list may have begun with the elements of its first read that were never written. */
 function elementsBefore(accesses: readonly Access[], writers: Writers): readonly unknown[] {
-  const reads = accesses.filter(isSuccessfulRead);
-  const firstResult = reads[0]?.result;
-  const elements = Array.isArray(firstResult) ? firstResult.filter((element) => isStrange(element, writers)) : [];
-  const isCredible = earlyReads(accesses).length > 0 || reads.length >= OFTEN;
-  return elements.length > 0 && isCredible ? [elements] : [];
+  const first = accesses.find(isSuccessfulRead)?.result;
+  const elements = Array.isArray(first) ? first.filter((element) => isStrange(element, writers)) : [];
+  return elements.length > 0 ? [elements] : [];
 }
 
 /** A queue or stack may have begun with the elements that were removed but never inserted. */
-function contentsBefore(removals: readonly Access[], accesses: readonly Access[], model: string): readonly unknown[] {
-  const inOrder = removals.toSorted((a, b) => a.end - b.end);
-  const precedesWrites = (inOrder[0] as Access).start < firstWrite(accesses);
-  const keepsOrder = model.includes('fifo') || model.includes('stack');
-  const isCredible = precedesWrites || (keepsOrder && removals.length >= OFTEN);
-  if (!isCredible) return [];
-  const elements = inOrder.map(({ result }) => result);
+function contentsBefore(removals: readonly Access[], model: string): readonly unknown[] {
+  const elements = removals.toSorted((a, b) => a.end - b.end).map(({ result }) => result);
   return [model === 'stack' ? elements.reverse() : elements];
 }
 
@@ -178,8 +172,8 @@ function accessesOf({ invoke, completion }: Operation, model: string): readonly 
   const end = completion?.index ?? Infinity;
   const result = completion?.value ?? null;
   const access = { f, key, argument, result, type, start, end };
-  if (model === 'multi-register') {
-    const steps = microOpsOf(type === 'ok' ? result : argument) ?? [];
+  if (model === 'multi-register' || model === 'list-append') {
+    const steps = microOpsOf(type === 'ok' ? result : argument, ['write', 'w', 'append']) ?? [];
     return steps.map(([step, name, value = null]) => ({
       ...access,
       f: isRead(step) ? 'read' : 'write',
@@ -188,6 +182,7 @@ function accessesOf({ invoke, completion }: Operation, model: string): readonly 
       result: value,
     }));
   }
+  if (f === 'drain') return [result].flat().map((element) => ({ ...access, f: 'dequeue', result: element }));
   if (f !== 'cas' || !Array.isArray(argument)) return [access];
   const [from, to] = argument as readonly unknown[];
   return [
