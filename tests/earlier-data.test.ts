@@ -1,0 +1,67 @@
+import { describe, expect, it } from 'vitest';
+import { EXIT } from '../src/errors.js';
+import { run } from './command.js';
+
+/** `a.write:3 a.read>3`: the key, the name, after a colon the argument, and after > the result. */
+function historyOf(calls: string): string {
+  const events = calls.split(' ').flatMap((call) => {
+    const [, key, f, argument = 'null', result = argument] = /^(?:(\w+)\.)?([\w-]+)(?::([^>]+))?(?:>(.+))?$/.exec(call)!;
+    return [
+      { process: 0, type: 'invoke', f, key, value: JSON.parse(argument) as unknown },
+      { process: 0, type: 'ok', f, key, value: JSON.parse(result) as unknown },
+    ];
+  });
+  const fault = { process: 'nemesis', type: 'info', f: 'start', value: null };
+  return [fault, fault, ...events].map((event, i) => JSON.stringify({ ...event, time: i * 1e6 })).join('\n');
+}
+
+const check = (options: string, calls: string) =>
+  run(['check', '-', '--model', ...options.split(' ')], historyOf(calls));
+
+const appendAndRead = (list: string) => `txn:[["append","x",2],["r","x",null]]>[["append","x",2],["r","x",${list}]]`;
+const sendAndPoll = (offset: number, records: string) =>
+  `assign:[1] send:[["send",1,5]]>[["send",1,[${offset},5]]] poll:[["poll"]]>[["poll",{"1":${records}}]]`;
+
+describe('data from before a history', () => {
+  it.each([
+    ['register', 'a.read>5 b.read>7 c.read a.write:1 a.read>1'],
+    ['cas-register --promise sequential', 'a.cas:[5,6] b.read>7 a.read>6'],
+    ['kv', 'a.get>"x" b.get>"z" a.append:"y" a.get>"xy"'],
+    ['counter', 'a.read>50 b.add:1 b.read>91 a.add:1 a.read>51'],
+    ['set', 'add:1 read>[1,9]'],
+    ['set', 'a.add:1 a.read>[1,9] b.add:2 b.read>[2,8]'],
+    ['set --promise eventual', 'a.add:1 a.read>[1,9] b.add:2 b.read>[2,8]'],
+    ['append-list', 'a.append:1 a.read>[9,1] b.append:2 b.read>[2]'],
+    ['unordered-queue', 'enqueue:1 dequeue>9 dequeue>1'],
+    ['fifo-queue', 'a.enqueue:1 a.dequeue>9 a.dequeue>1 b.dequeue>8'],
+    ['stack', 'a.pop>9 a.pop>8 b.push:1 b.pop>1 b.pop>7'],
+    ['priority-queue', 'a.insert:5 a.extract-min>2 b.extract-min>3'],
+    ['queue', 'enqueue:1 drain>[9,1]'],
+    ['mutex', 'a.release a.acquire b.acquire b.release'],
+    ['owner-mutex', 'a.release:1 b.release:2 a.acquire:3'],
+    ['multi-register', 'txn:[["r",1,null],["r",2,null]]>[["r",1,5],["r",2,null]] txn:[["w",1,2]]'],
+    ['list-append', appendAndRead('[1,2]')],
+    ['list-append --promise snapshot-isolation', appendAndRead('[1,2]')],
+    ['log', sendAndPoll(2, '[[0,8],[1,9],[2,5]]')],
+    ['log', 'p.send:5>1 p.poll:0>[[0,8],[1,5]]'],
+  ])('gets a question with %s on %s, until the start is stated', async (options, calls) => {
+    const { code, out } = await check(options, calls);
+    expect(code, out).toBe(EXIT.unknown);
+    expect(out.replace(/\s+/g, ' ')).toContain('add --init null');
+    expect((await check(`${options} --init null`, calls)).code).toBe(EXIT.invalid);
+  });
+
+  it.each([
+    ['a stale read', 'register', 'a.read>5 b.read>7 a.write:1 a.read>5'],
+    ['a value that disappears', 'register', 'a.read>5 b.read>7 b.read a.write:1 a.read>1'],
+    ["another key's value", 'register', 'a.write:1 a.read>1 b.read>1'],
+    ['a lost element', 'set', 'add:1 add:2 read>[1,9]'],
+    ['an element that appears later', 'set', 'read>[] add:1 read>[1,9]'],
+    ['an element behind a new one', 'append-list', 'append:1 read>[1,9]'],
+    ['an element behind a new one', 'fifo-queue', 'enqueue:1 dequeue>1 dequeue>9'],
+    ['an element behind a new one', 'list-append', appendAndRead('[2,1]')],
+    ['a record behind a new one', 'log', sendAndPoll(0, '[[0,5],[1,9]]')],
+  ])('is no excuse for %s with %s', async (_, options, calls) => {
+    expect((await check(options, calls)).code).toBe(EXIT.invalid);
+  });
+});
