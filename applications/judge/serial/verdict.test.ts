@@ -214,6 +214,23 @@ describe('a difference', () => {
     expect(result.warning).toContain('shipped is mostly the same after the same serial calls, but not always');
   });
 
+  it('gets no warning for a shared total, although most rounds were last read at the same value of it', async () => {
+    const sharing = (calls: string, state: object, ...totals: number[]): Round => ({
+      calls,
+      states: totals.map((total) => ({ ...state, total })),
+    });
+    const judgedWith = (last: Round) => {
+      const idle = [1, 2].map((total) => sharing('', count(0), total, 40));
+      const once = [3, 4].map((total) => sharing('a1', count(1), total, 40));
+      const twice = [5, 6, 7].map((total) => sharing('a1 a1', count(2), total, 40));
+      return judged([...idle, ...once, ...twice, last], [sharing('a1|a1', count(2), 8, 40)]);
+    };
+    const result = await judgedWith(sharing('a1 a1', count(2), 41));
+    expect(result).toMatchObject({ verdict: 'valid', compared: { varying: ['total'] } });
+    expect(result.warning).toBeUndefined();
+    expect((await judgedWith(sharing('a1 a1', count(1), 41))).warning).toMatch(/^count is mostly the same/);
+  });
+
   it('does not count once a job has mended it', async () => {
     expect((await judged(COUNTER, [{ calls: 'a1|a1', states: [count(1), count(2)] }])).verdict).toBe('valid');
   });

@@ -2,7 +2,7 @@
 import { andList } from '../../../runner/index.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { outlineOf } from '../../serial/fields.js';
-import { repeatsIn, stateOf, type Reference, type References } from '../../serial/references.js';
+import { earlierReadsOf, repeatsIn, stateOf, type Reference, type References } from '../../serial/references.js';
 import { isInside, labelOf, Variation } from '../../serial/variation.js';
 
 const LEAST_ROUNDS = 3;
@@ -12,10 +12,7 @@ const CLOCK = /\d{4}|\d:\d\d/;
 
 export function warningAboutWavering({ all, test }: References): string | undefined {
   const repeats = repeatsIn(all);
-  // What varies without any action is not their doing.
-  const given = new Variation(test.ignore);
-  for (const [first, repeat] of repeats.filter(([{ calls }]) => calls.length === 0))
-    given.learn(stateOf(first.read), stateOf(repeat.read));
+  const given = variationWithoutActions(all, test.ignore);
   const groups = [...groupBy(repeats, ([first]) => first)].map(([first, pairs]) => [
     first,
     ...pairs.map((one) => one[1]),
@@ -26,6 +23,18 @@ export function warningAboutWavering({ all, test }: References): string | undefi
   const verb = fields.length === 1 ? 'is' : 'are';
   const what = `${andList(fields, MAX_FIELDS)} ${verb} mostly the same after the same serial calls, but not always`;
   return `${what}, which may be a race between rounds or jobs that only a rule can show`;
+}
+
+/**
+ * What varies without any action is not their doing. The last reads alone need not show that: they come after the load,
+ * when a total that all rounds share stands still.
+ */
+function variationWithoutActions(references: readonly Reference[], ignored?: readonly string[]): Variation {
+  const variation = new Variation(ignored);
+  const idle = references.filter(({ calls }) => calls.length === 0);
+  const [first, ...others] = idle.flatMap((one) => [one.read, ...earlierReadsOf(one)]).map(stateOf);
+  for (const state of others) variation.learn(first, state);
+  return variation;
 }
 
 function isPlain(value: string | undefined): boolean {
