@@ -20,6 +20,6 @@ export interface ClientLinks {
   apply(fault: ClientLinkFault): Promise<AppliedFaults>;
   /** Removes the active fault, and delivers what it holds. Idempotent. */
   clear(): Promise<void>;
-  /** Returns the messages that were hit since the last call, oldest first. */
+  /** Returns the messages that were hit since the last call, oldest first. It has all that a client has noticed. */
   takeHits(): Promise<readonly MessageHit[]>;
 }

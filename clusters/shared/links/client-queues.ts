@@ -28,7 +28,10 @@ export class ClientQueues {
 
   readonly handlers: Handlers<typeof CLIENT_LINK_REQUESTS> = {
     applyClientLinks: (faults) => this.#turns.take(() => this.#apply(faults)),
-    takeClientHits: () => this.#hits.take(),
+    takeClientHits: async () => {
+      await this.#program.awaitHits();
+      return this.#hits.take();
+    },
   };
 
   /** Delivers what is held. The rules vanish with the node's network namespace. */

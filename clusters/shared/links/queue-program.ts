@@ -75,6 +75,18 @@ export class QueueProgram {
     return answer;
   }
 
+  /**
+   * Waits until the log has every hit so far. A client may get its reset before the line about it arrives here, but
+   * the program writes that line before it answers another request.
+   */
+  async awaitHits(): Promise<void> {
+    if (!this.isRunning) return;
+    await this.ask('stats').catch((error: unknown) => {
+      // A program that has ended has no more to say.
+      if (this.isRunning) throw error;
+    });
+  }
+
   #died(child: ChildProcessWithoutNullStreams, why: string): void {
     if (this.#child !== child) return;
     this.#child = undefined;
