@@ -21,7 +21,13 @@ let instances = 0;
 export async function loadMap(path: string): Promise<MapModule> {
   const exported = await exportsOf('map', path);
   const map = [exported.default, exported.map].find((candidate) => typeof candidate === 'function');
-  if (map !== undefined) return { name: path, map: map as MapFunction['map'], isDraft: exported.draft === true };
+  const { decimalMark, draft } = exported;
+  if (decimalMark !== undefined && decimalMark !== null && decimalMark !== ',' && decimalMark !== '.')
+    throw usageError(
+      `--map ${path}: its decimalMark is not ',', '.' or null`,
+      "Write: export const decimalMark = ',';",
+    );
+  if (map !== undefined) return { name: path, map: map as MapFunction['map'], decimalMark, isDraft: draft === true };
   const hint = 'Write: export default (record) => ({ f, key, value, result, start, end });';
   throw usageError(`--map ${path}: it exports no function as its default or as map`, hint);
 }

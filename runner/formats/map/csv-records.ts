@@ -6,6 +6,7 @@ import { encodingError } from '../lines.js';
 import type { ReadTimer } from '../read-timer.js';
 import { MIN_COLUMNS, type Header } from './csv-header.js';
 import { CsvRows } from './csv-rows.js';
+import { isNumeral } from './numerals.js';
 import type { RecordBatches, SourceRecord } from './source-record.js';
 
 type Cells = readonly string[];
@@ -54,12 +55,22 @@ class Table implements PieceEvents<SourceRecord> {
     const records: SourceRecord[] = [];
     for (let cells = rows.next(); cells !== undefined; cells = rows.next()) {
       const data = this.#recordOf(cells);
-      if (data !== undefined) records.push({ data, line: this.begins.line });
+      if (data !== undefined) records.push(this.#placed(data, cells));
       this.begins.line += rows.linesOfRow;
     }
     this.held = rows.rest;
     if (last && this.held !== '') throw this.#error(NOT_CLOSED);
     return records;
+  }
+
+  #placed(data: unknown, cells: Cells): SourceRecord {
+    const { line } = this.begins;
+    let numerals: string[] | undefined;
+    for (let n = 0; n < cells.length; n++) {
+      const name = isNumeral(cells[n] as string, this.#layout.separator) && this.#names?.[n];
+      if (name) (numerals ??= []).push(name);
+    }
+    return numerals === undefined ? { data, line } : { data, line, numerals };
   }
 
   #error(message: string, hint = HINT): Error {

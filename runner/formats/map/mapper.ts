@@ -16,6 +16,7 @@ import { positionText, shortened } from '../import/text-error.js';
 import { isProcess } from '../parse-op.js';
 import { step } from '../read-timer.js';
 import { MappedCalls, type MappedOp } from './mapped-calls.js';
+import { Numerals, type DecimalMark } from './numerals.js';
 import { Origins, type OutputPlace } from './origins.js';
 import { fieldsIn, outputsIn } from './returned.js';
 import type { RecordBatches, SourceRecord } from './source-record.js';
@@ -35,6 +36,7 @@ export interface MapFunction {
   /** The module, as messages call it. */
   readonly name: string;
   readonly map: (record: unknown, place: RecordPlace) => unknown;
+  readonly decimalMark?: DecimalMark | undefined;
   /** Receives the record of each output, in order. */
   readonly onOutput?: (record: SourceRecord) => void;
 }
@@ -50,6 +52,7 @@ export class Mapper {
   readonly #module: MapFunction;
   readonly #options: ImportOptions;
   readonly #assembler: Assembler;
+  readonly #numerals: Numerals;
   /** Set if the first output is a whole operation. */
   #whole: WholeOperations | undefined;
   #batch: MappedOp[] = [];
@@ -60,6 +63,7 @@ export class Mapper {
     this.#module = module;
     this.#options = options;
     this.#assembler = new Assembler(options);
+    this.#numerals = new Numerals(options.source, module.decimalMark);
   }
 
   /** Whether the map meant to return keys, but never had one. It may have misspelled a field. */
@@ -75,6 +79,8 @@ export class Mapper {
       else step(this.#options.timer, Infinity, 'events', () => this.#mapAll(records));
       yield this.#takeBatch();
     }
+    const { refusal } = this.#numerals;
+    if (refusal !== undefined) throw refusal;
     if (this.#whole === undefined) return;
     if (this.#options.collector !== undefined) return this.#options.collector.addOperations(this.#whole.operations);
     const moments = this.#whole.operations.moments();
@@ -103,6 +109,7 @@ export class Mapper {
   #mapAll(records: Iterable<SourceRecord>): void {
     const { map } = this.#module;
     for (const record of records) {
+      this.#numerals.prepare(record);
       let returned: unknown;
       try {
         returned = map(record.data, record);
@@ -116,6 +123,7 @@ export class Mapper {
   async #mapInTurn(records: Iterable<SourceRecord>): Promise<void> {
     const { map } = this.#module;
     for (const record of records) {
+      this.#numerals.prepare(record);
       let returned: unknown;
       try {
         returned = await map(record.data, record);
@@ -131,7 +139,10 @@ export class Mapper {
     const outputs = outputsIn(returned);
     this.origins.records++;
     if (outputs.length === 0) this.origins.skipped++;
-    for (const output of outputs) this.#addOutput(output, record);
+    for (const output of outputs) {
+      this.#addOutput(output, record);
+      this.#numerals.noteOutput(output);
+    }
   }
 
   #addOutput(output: Fields, record: SourceRecord): void {
@@ -177,7 +188,9 @@ export class Mapper {
     if (cause instanceof OutOfOrder) return cause;
     const { name } = this.#module;
     const label = typeof record.data === 'string' ? TEXT_LABEL : 'The record is';
-    const shown = `${label}:\n    ${recordText(record.data)}`;
+    const { refusal } = this.#numerals;
+    const doubt = refusal === undefined ? '' : `The cause may be at ${refusal.message}. ${refusal.hint} `;
+    const shown = `${doubt}${label}:\n    ${recordText(record.data)}`;
     if (cause instanceof FaultlineError && cause.code === 'history-format') {
       const hint = `${cause.hint} ${shown}\n  ${name} returned:\n    ${recordText(returned)}`;
       return new FaultlineError(cause.code, cause.message, { kind: 'usage', cause, hint });

@@ -1,4 +1,4 @@
-import { COLON, DOT, HASH, isDigit, MINUS, QUOTE, ZERO } from '../ascii.js';
+import { COLON, DOT, HASH, isDigit, MINUS, PLUS, QUOTE, ZERO } from '../ascii.js';
 import type { Clock } from '../clock.js';
 import { nanosecondsOf } from '../fields.js';
 import { TextCache, type Bytes } from './text-cache.js';
@@ -10,7 +10,6 @@ const POWERS_OF_TEN = Array.from({ length: 16 }, (_, n) => Number(`1e${n}`));
 const MAX_SECONDS = 4.6e9;
 /** A larger integer, such as the largest of 64 bits, is read as Infinity. */
 const HUGE = 5e18;
-const PLUS = 0x2b;
 const LETTER_E = 0x65;
 const LETTER_Z = 0x5a;
 const LOWER_CASE = 0x20;
