@@ -65,7 +65,7 @@ function commandFor(model, format, keys, isStale = false) {
 }
 
 /** A history with one record for each operation, too long for the plain search, and a user's model for it. */
-function commandOfOwnModel() {
+function commandOfOwnModel(isWrong) {
   const recordOf = (_, n) => ({
     f: 'put',
     value: { n },
@@ -73,6 +73,7 @@ function commandOfOwnModel() {
     ...(n % 9 > 0 && { result: { n }, end: 2 * n + 3 }),
   });
   const records = Array.from({ length: 600 }, recordOf);
+  if (isWrong) records[500].result = { n: 3 };
   writeFileSync('records.ndjson', `${records.map(FORMATS.ndjson).join('\n')}\n`);
   writeFileSync(
     'model.mjs',
@@ -94,7 +95,7 @@ async function warmUp() {
   for (const model of Object.keys(ROUNDS))
     for (const format of Object.keys(FORMATS)) for (const keys of [1, 3]) await check(commandFor(model, format, keys));
   await check(commandFor('register', 'ndjson', 1, true));
-  await check(commandOfOwnModel());
+  for (const isWrong of [false, true]) await check(commandOfOwnModel(isWrong));
   process.argv.splice(1, Infinity, join(__dirname, '../bin/faultline.js'), ...commandFor('register', 'ndjson', 1));
   suffices(process.argv.slice(2), {});
   await runProcess({ mayBlock: true });
