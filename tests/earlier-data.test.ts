@@ -5,7 +5,9 @@ import { run } from './command.js';
 /** `a.write:3 a.read>3`: the key, the name, after a colon the argument, and after > the result. */
 function historyOf(calls: string): string {
   const events = calls.split(' ').flatMap((call) => {
-    const [, key, f, argument = 'null', result = argument] = /^(?:(\w+)\.)?([\w-]+)(?::([^>]+))?(?:>(.+))?$/.exec(call)!;
+    const [, key, f, argument = 'null', result = argument] = /^(?:(\w+)\.)?([\w-]+)(?::([^>]+))?(?:>(.+))?$/.exec(
+      call,
+    )!;
     return [
       { process: 0, type: 'invoke', f, key, value: JSON.parse(argument) as unknown },
       { process: 0, type: 'ok', f, key, value: JSON.parse(result) as unknown },
@@ -19,6 +21,7 @@ const check = (options: string, calls: string) =>
   run(['check', '-', '--model', ...options.split(' ')], historyOf(calls));
 
 const appendAndRead = (list: string) => `txn:[["append","x",2],["r","x",null]]>[["append","x",2],["r","x",${list}]]`;
+const select = (rows: string) => `rangeTxn:[["select",[2,2],null]]>[["select",[2,2],${rows}]]`;
 const sendAndPoll = (offset: number, records: string) =>
   `assign:[1] send:[["send",1,5]]>[["send",1,[${offset},5]]] poll:[["poll"]]>[["poll",{"1":${records}}]]`;
 
@@ -43,6 +46,7 @@ describe('data from before a history', () => {
     ['list-append', appendAndRead('[1,2]')],
     ['list-append --promise snapshot-isolation', appendAndRead('[1,2]')],
     ['log', sendAndPoll(2, '[[0,8],[1,9],[2,5]]')],
+    ['predicates', `${select('[[9,2]]')} rangeTxn:[["insert",1,2]] ${select('[[1,2],[9,2]]')}`],
     ['log', 'p.send:5>1 p.poll:0>[[0,8],[1,5]]'],
   ])('gets a question with %s on %s, until the start is stated', async (options, calls) => {
     const { code, out } = await check(options, calls);
@@ -60,6 +64,7 @@ describe('data from before a history', () => {
     ['an element behind a new one', 'append-list', 'append:1 read>[1,9]'],
     ['an element behind a new one', 'fifo-queue', 'enqueue:1 dequeue>1 dequeue>9'],
     ['an element behind a new one', 'list-append', appendAndRead('[2,1]')],
+    ['a row that appears later', 'predicates', `${select('[]')} ${select('[[9,2]]')}`],
     ['a record behind a new one', 'log', sendAndPoll(0, '[[0,5],[1,9]]')],
   ])('is no excuse for %s with %s', async (_, options, calls) => {
     expect((await check(options, calls)).code).toBe(EXIT.invalid);

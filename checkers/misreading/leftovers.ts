@@ -1,5 +1,6 @@
 /** The guess that the keys had data of their own before the history began, which no single initial state describes. */
-import type { Key, Op, Operation } from '../../src/internal.js';
+import { groupBy, isQueryStep, rangeStepsOf, type Key, type Op, type Operation } from '../../src/internal.js';
+import { INIT } from '../predicates/transactions.js';
 import { earlierRecords } from './earlier-records.js';
 import type { Guess } from './guesses.js';
 import { statesByKey } from './initial-states.js';
@@ -58,9 +59,24 @@ function missingWrites(operations: readonly Operation[], model: string): readonl
       result: [['send', partition, [offset, value]]],
     }));
   }
+  if (model === 'predicates') return missingRows(operations);
   const fill = FILLERS[model];
   if (fill === undefined) return [];
   return [...statesByKey(model, operations)].flatMap(([key, [state]]) => (state === undefined ? [] : fill(key, state)));
+}
+
+/** Inserts the rows that queries found and no client inserted, as they were first seen, unless the rows are stated. */
+function missingRows(operations: readonly Operation[]): readonly Write[] {
+  if (operations.some(({ invoke }) => invoke.f === INIT)) return [];
+  return [...groupBy(operations, ({ invoke }) => invoke.key)].flatMap(([key, ofKey]) => {
+    const steps = ofKey.flatMap(
+      ({ invoke, completion }) => rangeStepsOf(completion?.type === 'ok' ? completion : invoke) ?? [],
+    );
+    const found = steps.filter(isQueryStep).flatMap(([, , rows]) => (Array.isArray(rows) ? rows : []));
+    const buckets = new Map<unknown, unknown>(found.toReversed());
+    for (const [f, id] of steps) if (f === 'insert') buckets.delete(id);
+    return buckets.size === 0 ? [] : whole(INIT)(key, [...buckets]);
+  });
 }
 
 /** Puts the writes of a new process before the operations. */
