@@ -30,11 +30,11 @@ const IN_DOUBT = [
 ];
 
 /** A file is scanned, and standard input is parsed. Both must give the same answer. */
-async function check(events: readonly string[]): Promise<{ code: number | null; text: string }> {
+async function check(events: readonly string[], ...flags: string[]): Promise<{ code: number | null; text: string }> {
   const file = join(dir, 'history');
   writeFileSync(file, lines(...events));
   const answer = async (source: string, input?: string) => {
-    const { code, out, err } = await run(['check', source, '--model', 'log', '--verbose'], input);
+    const { code, out, err } = await run(['check', source, '--model', 'log', '--verbose', ...flags], input);
     return { code, text: (out + err).replace(/Checked[^]*? ms\n/, '').replace(/\s+/g, ' ') };
   };
   const [scanned, parsed] = await Promise.all([answer(file), answer('-', lines(...events))]);
@@ -84,7 +84,8 @@ describe('check --model log', () => {
       { process, f, type: 'invoke', value },
       { process, f, type, result },
     ]);
-    const { text } = await check((form === 'events' ? events : rows).map((one) => JSON.stringify(one)));
+    const records = (form === 'events' ? events : rows).map((one) => JSON.stringify(one));
+    const { text } = await check(records, '--init', 'null');
     expect(text).toContain('2 records duplicated');
   });
 

@@ -72,7 +72,7 @@ describe('check of range queries', () => {
       'read-committed',
     ],
   ])('finds %s', async (_, events, promise, finding, allowing) => {
-    const { code, text } = await check(events, '--promise', promise);
+    const { code, text } = await check(events, '--promise', promise, '--init', 'null');
     expect(text).toContain(finding);
     expect(code).toBe(1);
     if (allowing !== '') expect((await check(events, '--promise', allowing)).code).toBe(0);

@@ -162,7 +162,7 @@ describe('the time limit of faultline check', () => {
   ])('reports a violation of the model %s that it has no time to explain', async (model, events, headline) => {
     vi.spyOn(Findings.prototype, 'unexpected').mockImplementation(interrupt);
     vi.spyOn(Scene.prototype, 'actor').mockImplementation(interrupt);
-    const { code, out } = await run(['check', '-', '--model', model], lines(...events));
+    const { code, out } = await run(['check', '-', '--model', model, '--init', 'null'], lines(...events));
     expect(code).toBe(1);
     expect(out).toContain(headline);
     expect(out).toContain('no time to explain it');

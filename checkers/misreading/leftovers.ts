@@ -18,11 +18,14 @@ const eachElement =
   (key, state) =>
     (state as readonly unknown[]).flatMap((element) => whole(f)(key, element));
 
+/** A string starts empty anyway, and writing that would make the history much harder to check. */
+const text: Filler = (key, value) => (value === '' ? [] : whole('put')(key, value));
+
 const FILLERS: Readonly<Record<string, Filler>> = {
   register: whole('write'),
   'cas-register': whole('write'),
-  kv: whole('put'),
-  'append-string': whole('put'),
+  kv: text,
+  'append-string': text,
   counter: whole('add'),
   'grow-only-counter': whole('add'),
   set: eachElement('add'),
