@@ -47,6 +47,7 @@ describe('data from before a history', () => {
     ['list-append --promise snapshot-isolation', appendAndRead('[1,2]')],
     ['log', sendAndPoll(2, '[[0,8],[1,9],[2,5]]')],
     ['predicates', `${select('[[9,2]]')} rangeTxn:[["insert",1,2]] ${select('[[1,2],[9,2]]')}`],
+    ['predicates', select('{"9":2}')],
     ['log', 'p.send:5>1 p.poll:0>[[0,8],[1,5]]'],
   ])('gets a question with %s on %s, until the start is stated', async (options, calls) => {
     const { code, out } = await check(options, calls);

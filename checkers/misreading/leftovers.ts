@@ -1,5 +1,6 @@
 /** The guess that the keys had data of their own before the history began, which no single initial state describes. */
 import { groupBy, isQueryStep, rangeStepsOf, type Key, type Op, type Operation } from '../../src/internal.js';
+import { rowsOf } from '../predicates/statements.js';
 import { INIT } from '../predicates/transactions.js';
 import { earlierRecords } from './earlier-records.js';
 import type { Guess } from './guesses.js';
@@ -72,12 +73,13 @@ function missingWrites(operations: readonly Operation[], model: string): readonl
 function missingRows(operations: readonly Operation[]): readonly Write[] {
   if (operations.some(({ invoke }) => invoke.f === INIT)) return [];
   return [...groupBy(operations, ({ invoke }) => invoke.key)].flatMap(([key, ofKey]) => {
-    const steps = ofKey.flatMap(
-      ({ invoke, completion }) => rangeStepsOf(completion?.type === 'ok' ? completion : invoke) ?? [],
-    );
-    const found = steps.filter(isQueryStep).flatMap(([, , rows]) => (Array.isArray(rows) ? rows : []));
-    const buckets = new Map<unknown, unknown>(found.toReversed());
-    for (const [f, id] of steps) if (f === 'insert') buckets.delete(id);
+    const asked = ofKey.flatMap(({ invoke }) => rangeStepsOf(invoke) ?? []);
+    const answered = ofKey.flatMap(({ completion }) => (completion?.type === 'ok' && rangeStepsOf(completion)) || []);
+    const found = answered
+      .filter(isQueryStep)
+      .flatMap(([, , rows]) => (typeof rows === 'number' ? [] : rowsOf(rows ?? [])));
+    const buckets = new Map<unknown, number>(found.toReversed());
+    for (const step of asked) if (step[0] === 'insert') buckets.delete(step[1]);
     return buckets.size === 0 ? [] : whole(INIT)(key, [...buckets]);
   });
 }

@@ -110,7 +110,7 @@ function ellePredicate(predicate: unknown): Predicate {
 }
 
 /** Accepts a list of pairs, or a map from ids to buckets. */
-function rowsOf(result: unknown): readonly FoundRow[] {
+export function rowsOf(result: unknown): readonly FoundRow[] {
   const rows: unknown = isRecord(result) ? Object.entries(result) : result;
   if (!Array.isArray(rows)) throw new BadStep(`a query returned ${shown(result)} instead of a list of rows`);
   if (rows.every(isPlainRow)) return rows;

@@ -27,10 +27,11 @@ const GROUPED = /^\s*[-+]?[1-9]\d{0,2}(?=([.,'’\s]))(?:\1\d{2,3})*\1\d{3}(?:(?
 const DECIMAL_COMMA = /^\s*[-+]?\d+,\d+\s*$/;
 const KEPT_IN = ['key', 'value', 'result', 'start', 'end', 'time', 'process', 'node', 'error'];
 const CURE =
-  "If 1.000,5 is how the table writes numbers, add this line to the map: export const decimalMark = ','; For 1,000.5, " +
-  "export '.' instead. The map then gets 1000.5. If such cells are no numbers, or the map converts them, export null.";
+  "If 1.000,5 is how the table writes numbers, add this line to the map: export const decimalMark = ','; For " +
+  "1,000.5, export '.' instead. The map then gets 1000.5. If such cells are no numbers, or the map converts them, " +
+  'export null.';
 
-/** Whether the meaning of a cell may depend on the country. A table with commas between its cells has decimal points. */
+/** Whether a cell's meaning may depend on the country. A table with commas between its cells has decimal points. */
 export function isNumeral(cell: string, separator: string): boolean {
   const first = cell === '' ? 0 : cell.charCodeAt(0);
   if (!isDigit(first) && first !== MINUS && first !== PLUS && first !== SPACE) return false;
@@ -95,7 +96,10 @@ export class Numerals {
       this.#doubts.getOrInsert(topic, doubt);
       return cell;
     };
-    Object.defineProperty(row, column, { get, set: (value: string) => (cell = value) });
+    const set = (value: string): void => {
+      cell = value;
+    };
+    Object.defineProperty(row, column, { get, set });
   }
 }
 
