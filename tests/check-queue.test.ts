@@ -30,7 +30,7 @@ describe('check --model queue', () => {
     ['no operation', ['{"process":"nemesis","type":"info","f":"start"}'], 2, /UNKNOWN +Nothing was enqueued/],
     ['repeated elements', [RUNNER, ...TWO, ...TWO, ...drain([])], 2, /every written value is unique/],
   ])('judges %s', async (_, events, exit, answer) => {
-    const { code, out } = await check(events, '--init', 'null');
+    const { code, out } = await check(events);
     expect(out).toMatch(answer);
     expect(code).toBe(exit);
   });

@@ -5,6 +5,7 @@ import { isRead, microOpsOf } from '../linearizable/micro-ops.js';
 const BLANK: readonly string[] = ['0', '-1', '""', 'false', '[]', '{}'];
 const READS: readonly string[] = ['read', 'get', 'balances'];
 const REMOVALS: readonly string[] = ['dequeue', 'pop', 'extract-min'];
+const HAS_ELEMENTS = /^(set|append-list|stack)$|queue$/;
 /**
  * A value that is written this often belongs to a small range, in which the initial value may lie too. A single early
  * read of it is still more likely a violation.
@@ -48,11 +49,22 @@ export function statesByKey(model: string, operations: readonly Operation[]): Re
   const byKey = groupBy(all, ({ key }) => key);
   const writers = writersAmong(all);
   const early = groupBy([...byKey.values()].flatMap(earlyReads), ({ result }) => canonical(result));
+  const isGarbage = HAS_ELEMENTS.test(model) && hasLoneStray(all, writers);
   const statesIn = (accesses: readonly Access[]): readonly unknown[] => [
-    ...statesOf(model, accesses, writers, early),
+    ...(isGarbage ? [] : statesOf(model, accesses, writers, early)),
     ...(earlyReads(accesses).length > 0 ? [undefined] : []),
   ];
   return new Map([...byKey].map(([key, accesses]) => [key, statesIn(accesses)]));
+}
+
+/** Whether just one element that no client wrote is ever seen, once, and after a write. That is no sign of old data. */
+function hasLoneStray(all: readonly Access[], writers: Writers): boolean {
+  const sightings = all
+    .filter((access) => access.type === 'ok' && !isWrite(access))
+    .flatMap((access) => [access.result].flat().flatMap((element) => (isStrange(element, writers) ? access : [])));
+  const [only] = sightings;
+  if (only === undefined || sightings.length > 1) return false;
+  return firstWrite(all.filter(({ key }) => key === only.key)) < only.start;
 }
 
 function writersAmong(accesses: readonly Access[]): Writers {
