@@ -10,15 +10,28 @@ export interface LogRecord {
   readonly isSend: boolean;
 }
 
-/** The records that no client has sent, and that precede all those of their partition that one has sent. */
+/** The records in front of each partition that none of its sends accounts for. */
 export function earlierRecords(operations: readonly Operation[]): readonly LogRecord[] {
   const records = operations.flatMap(recordsOf);
-  const sent = new Set(records.filter(({ isSend }) => isSend).map(({ value }) => canonical(value)));
-  return [...groupBy(records, ({ partition }) => partition).values()].flatMap((ofPartition) => {
-    const placed = ofPartition.filter(({ offset }) => !Number.isNaN(offset)).sort((a, b) => a.offset - b.offset);
-    const firstSent = placed.find(({ value }) => sent.has(canonical(value)))?.offset ?? Infinity;
-    return [...new Map(placed.filter(({ offset }) => offset < firstSent).map((one) => [one.offset, one])).values()];
-  });
+  const earlier = [...groupBy(records, ({ partition }) => partition).values()].flatMap(inFront);
+  const sent = valuesOf(records.filter(({ isSend }) => isSend));
+  // One record that was sent is more likely a duplicate, or in the wrong partition.
+  const values = valuesOf(earlier);
+  return values.size === 1 && values.isSubsetOf(sent) ? [] : earlier;
+}
+
+/** The records before the first confirmed one, without those at the end that sends without an offset explain. */
+function inFront(records: readonly LogRecord[]): readonly LogRecord[] {
+  const placed = records.filter(({ offset }) => !Number.isNaN(offset)).sort((a, b) => a.offset - b.offset);
+  const confirmed = placed.filter(({ isSend }) => isSend);
+  const unplaced = valuesOf(records.filter(({ isSend }) => isSend)).difference(valuesOf(confirmed));
+  const before = placed.filter(({ offset }) => offset < (confirmed[0]?.offset ?? Infinity));
+  const distinct = [...new Map(before.map((one) => [one.offset, one])).values()];
+  return distinct.slice(0, distinct.findLastIndex(({ value }) => !unplaced.has(canonical(value))) + 1);
+}
+
+function valuesOf(records: readonly LogRecord[]): ReadonlySet<string> {
+  return new Set(records.map(({ value }) => canonical(value)));
 }
 
 function recordsOf({ invoke: { f, key, value }, completion }: Operation): readonly LogRecord[] {
