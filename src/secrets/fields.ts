@@ -29,11 +29,15 @@ export function isSecretField(name: string, value: string): boolean {
   const parts = partsOf(name);
   const last = parts.at(-1) ?? '';
   const whole = parts.join('_');
-  if (DESCRIPTION.test(last) || SETTING.test(last) || PUBLIC.test(whole)) return false;
+  return fitsName(value, whole, last) && !DESCRIPTION.test(last) && !SETTING.test(last) && !PUBLIC.test(whole);
+}
+
+/** Whether the name tells of a kind of secret, and the value may be one of that kind. */
+function fitsName(value: string, whole: string, last: string): boolean {
   if (PASSWORD.test(last)) return true;
   // A small number counts something, as in `passwordResets`.
   if (PASSWORD.test(whole) || LIKELY_PASSWORD.test(whole)) return !/^\d{1,3}$/.test(value);
-  if (!TOKEN.test(whole) || value.length < LEAST_TOKEN_LENGTH) return false;
+  if (value.length < LEAST_TOKEN_LENGTH || !TOKEN.test(whole)) return false;
   // Neither a fencing token nor a method of authentication is a secret.
   return !NUMBER.test(value) && !isOrdinary(value);
 }

@@ -15,8 +15,8 @@ const ELLIPSIS = /…|["'`]?\.{3}/y;
 export class Literals {
   readonly #wholes = new Fingerprints();
   readonly #starts = new Fingerprints();
-  /** Rules out most positions without a lookup. */
-  readonly #filter = new Int32Array(FILTER_BITS / 32);
+  /** Rules out most positions without a lookup. It takes megabytes, so it comes with the first literal. */
+  #filter = new Int32Array(0);
   readonly #nextStart: (length: number) => number;
 
   /** To save memory, only the starts of 6, 12, 24 characters and so on are kept, unless `keepsEveryStart` is set. */
@@ -36,6 +36,7 @@ export class Literals {
 
   add(literal: string): void {
     if (literal.length < SHORTEST_LITERAL) return;
+    if (this.isEmpty) this.#filter = new Int32Array(FILTER_BITS / 32);
     const print = new Fingerprint();
     for (let length = 1, start = SHORTEST_LITERAL; length <= literal.length; length++) {
       print.add(literal.charCodeAt(length - 1));

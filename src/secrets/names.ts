@@ -23,9 +23,8 @@ const LOGIN_LISTS = ['userlist', '.netrc'];
 export function isSecretName(name: string): boolean {
   if (WORKING_FOLDER.test(name) || name.length > 200) return false;
   const parts = partsOf(name);
-  if (PUBLIC.test(parts.join('_'))) return false;
   const at = parts.findLastIndex((part, i) => SECRET.test(part) || (i === parts.length - 1 && LAST.test(part)));
-  return at >= 0 && !parts.slice(at + 1).some((part) => SETTING.test(part));
+  return at >= 0 && !PUBLIC.test(parts.join('_')) && !parts.slice(at + 1).some((part) => SETTING.test(part));
 }
 
 /** Whether a file of this name holds nothing but secrets, unless it is code or settings. */

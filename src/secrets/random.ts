@@ -24,14 +24,18 @@ const WORD = /[A-Z]?[a-z]{3,}|[A-Z][a-z]{2}/g;
 
 export function randomPartsOf(name: string, value: string): string[] {
   if (value.length < LEAST_LENGTH) return [];
-  const whole = partsOf(name).join('_');
-  if (!value.includes('://') && (IDENTIFYING.test(whole) || PUBLIC.test(whole))) return [];
   const parts = value
     .replace(DIGEST, '')
     .split(/[\s,;"']+/)
     .flatMap(candidatesIn)
     .filter(isRandom);
-  return PUNCTUATED.test(value) && isRandom(value) ? [value, ...parts] : parts;
+  if (PUNCTUATED.test(value) && isRandom(value)) parts.unshift(value);
+  return parts.length > 0 && !value.includes('://') && namesNoSecret(name) ? [] : parts;
+}
+
+function namesNoSecret(name: string): boolean {
+  const whole = partsOf(name).join('_');
+  return IDENTIFYING.test(whole) || PUBLIC.test(whole);
 }
 
 /** The pieces of one word of a setting, without its hosts and paths. */

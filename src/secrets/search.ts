@@ -48,6 +48,8 @@ const EVIDENT = [
   new RegExp(ANNOUNCEMENT + GENERATED, 'dgm'),
   new RegExp(`(?:${LABELS})(?!${NO_VALUE})${VALUE}`, 'dgi'),
 ];
+/** Each of those needs one of these. Most texts have none, and the patterns take milliseconds to compile. */
+const EVIDENT_HINT = /@|basic |bearer |authorization|passw|identified |requirepass|masterauth/i;
 const NAME = /(?<![\w$.-])(?<!\$\{)([\w.-]{1,80})\\?["']?([ \t]{0,9}[:=][ \t]{0,9}|[ \t]{1,9})/g;
 const AFTER_PREFIX = new RegExp(`(?:${PREFIXES})`, 'g');
 const VALUE_HERE = new RegExp(`(?!-)${VALUE}`, 'dy');
@@ -63,16 +65,17 @@ const PIN_HERE =
 
 export function evidentIn(text: string): Span[] {
   // A search is much cheaper than `matchAll`, which copies its pattern.
-  const present = EVIDENT.filter((pattern) => text.search(pattern) >= 0);
+  const present = EVIDENT_HINT.test(text) ? EVIDENT.filter((pattern) => text.search(pattern) >= 0) : [];
   const labeled = present.flatMap((pattern) => [...text.matchAll(pattern)].map(groupOf));
   return [...labeled, ...evidentLoginsIn(text), ...webhooksIn(text)];
 }
 
 /** The passwords in a command line, script or configuration file. */
 export function secretsIn(text: string): string[] {
-  const starts = [...[...text.matchAll(NAME)].filter(namesPassword), ...text.matchAll(AFTER_PREFIX)].map(
-    (match) => match.index + match[0].length,
-  );
+  const named = [...text.matchAll(NAME)].filter(namesPassword);
+  // Each prefix has white space.
+  const prefixed = /\s/.test(text) ? text.matchAll(AFTER_PREFIX) : [];
+  const starts = [...named, ...prefixed].map((match) => match.index + match[0].length);
   const values = starts.flatMap((start) => {
     const value = matchAt(VALUE_HERE, text, start);
     if (value === null) return [];
