@@ -1,6 +1,7 @@
 // Loads the scripts of dist/quick, each with the code that V8 compiled in scripts/build-quick.js. Under another release
 // of Node.js, the first check stores its own.
 'use strict';
+const { isAscii } = require('node:buffer');
 const { accessSync, constants, existsSync, readFileSync, renameSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');
 const { pathToFileURL } = require('node:url');
@@ -10,7 +11,7 @@ const FOLDER = join(__dirname, '../dist/quick');
 /** The scripts find workers and other files as if they were part of the main bundle. */
 const META_URL = pathToFileURL(join(FOLDER, '../bundle/faultline.js')).href;
 /** Modules of Node that take milliseconds to load and that most checks never call. */
-const DEFERRED = /^node:(child_process|crypto|net|os|stream|timers\/promises|tty|v8|worker_threads|zlib)$/;
+const DEFERRED = /^node:(child_process|crypto|module|net|os|stream|timers\/promises|tty|v8|worker_threads|zlib)$/;
 
 const loaded = new Map();
 
@@ -40,7 +41,8 @@ function load(id) {
     // Stack traces show the name that is in the cache, which must not be a path of the machine that built it.
     const filename = `faultline/dist/quick/${id.slice(2)}`;
     const cachedData = cachedCode(path, source);
-    const script = new Script(source.toString(), { filename, cachedData });
+    // Node keeps a long text in Latin-1 outside the heap, which puts off the first full garbage collection.
+    const script = new Script(source.toString(isAscii(source) ? 'latin1' : 'utf8'), { filename, cachedData });
     const exports = {};
     loaded.set(path, { source, script, exports, isCached: cachedData !== undefined });
     script.runInThisContext()(exports, load, META_URL);

@@ -18,10 +18,19 @@ const leaveOut = {
   },
 };
 
+/** For a default import of one of Node's modules, the bundle would copy all its properties at every start. */
+const requireInCommander = {
+  name: 'require-in-commander',
+  transform: {
+    filter: { id: /\/node_modules\/commander\// },
+    handler: (code) => code.replace(/^import (\w+) from ('node:\w+');$/gm, 'const $1 = require($2);'),
+  },
+};
+
 await build({
   configFile: false,
   logLevel: 'warn',
-  plugins: [leaveOut],
+  plugins: [leaveOut, requireInCommander],
   define: { 'import.meta.url': 'metaUrl' },
   ssr: { noExternal: true },
   build: {

@@ -40,7 +40,7 @@ export type Limit = 'time' | 'memory' | 'heap';
 /** The fraction of Node's heap limit that a search may use, regardless of the memory limit. */
 const HEAP_SHARE = 0.6;
 /** Any heap has room for this much, so a short search need not load node:v8 to ask. */
-const FEW_BYTES = 1 << 20;
+const FEW_BYTES = 8 << 20;
 let heapBytes: number | undefined;
 /** Configurations that a search visits between two calls of limitHit. */
 export const CHECK_EVERY = 256;

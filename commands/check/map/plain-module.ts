@@ -27,8 +27,8 @@ export async function importIfPlain(path: string, instance: number, importer: Im
     if (source === original) return await importer(`${href}?${instance}`);
     Object.assign(globalThis, { [Symbol.for(GLOBAL)]: { anyOf, defineModel, wrong } });
     // Stack traces show the URL of the comment.
-    const named = encodeURIComponent(`${source}\n//# sourceURL=${href}`);
-    return await importer(`data:text/javascript,${named}#${instance}`);
+    const named = Buffer.from(`${source}\n//# sourceURL=${href}`).toString('base64');
+    return await importer(`data:text/javascript;base64,${named}#${instance}`);
   } catch {
     // The import with hooks fails too, and says why.
     return undefined;
