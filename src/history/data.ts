@@ -40,7 +40,9 @@ function firstOf(values: readonly unknown[], depth: number): string | undefined 
 export function copyOf(value: unknown): unknown {
   if (isLeaf(value)) return value;
   if (Array.isArray(value)) return value.map(copyOf);
-  return Object.fromEntries(Object.entries(value as object).map(([name, part]) => [name, copyOf(part)]));
+  const copy: Record<string, unknown> = { ...(value as object) };
+  for (const name of Object.keys(copy)) copy[name] = copyOf(copy[name]);
+  return copy;
 }
 
 /** Converts a value for a history by replacing each bigint with an exact number. */

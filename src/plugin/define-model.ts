@@ -1,5 +1,5 @@
 import { FaultlineError } from '../errors.js';
-import { canonical } from '../history/canonical.js';
+import { canonical, isCanonical } from '../history/canonical.js';
 import { notData } from '../history/data.js';
 import { isSameValue } from '../history/same-value.js';
 import type { ModelOp, SequentialModel } from './model.js';
@@ -148,6 +148,7 @@ function slip(message: string, hint: string): FaultlineError {
 }
 
 function keyOfData(state: unknown, name: string): string {
+  if (typeof state !== 'number' && isCanonical(state)) return JSON.stringify(state);
   const reason = notData(state);
   if (reason === undefined) return canonical(state);
   throw new FaultlineError(
