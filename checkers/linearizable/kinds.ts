@@ -1,4 +1,4 @@
-import type { ValueTable } from '../../src/internal.js';
+import { doubled, type ValueTable } from '../../src/internal.js';
 import type { ModelOp, AnyModel } from './model.js';
 import { modelOp, PENDING, type ObjectHistory } from './object-history.js';
 
@@ -98,12 +98,14 @@ export class Kinds {
       bucket = (bucket + 1) & mask;
     }
     const kind = this.#add(history, op);
-    if ((kind + 1) * FIELDS > this.#fields.length) {
-      const fields = new Int32Array(2 * this.#fields.length);
-      fields.set(this.#fields);
-      this.#fields = fields;
-    }
-    this.#fields.set([f, argument, argument2, result, result2], kind * FIELDS);
+    const at = kind * FIELDS;
+    if (at === this.#fields.length) this.#fields = doubled(this.#fields);
+    const fields = this.#fields;
+    fields[at] = f;
+    fields[at + 1] = argument;
+    fields[at + 2] = argument2;
+    fields[at + 3] = result;
+    fields[at + 4] = result2;
     this.#buckets[bucket] = kind;
     if (2 * this.size > this.#buckets.length) this.#rehash();
     return kind;
@@ -149,5 +151,5 @@ function hash(f: number, argument: number, argument2: number, result: number, re
   let h = Math.imul(f + 1, 0x9e3779b1) ^ Math.imul(argument + 1, 0x85ebca6b);
   h = Math.imul(h ^ (h >>> 15), 0x2c1b3c6d) ^ Math.imul(argument2 + 3, 0x27d4eb2f);
   h = Math.imul(h ^ (h >>> 13), 0x165667b1) ^ Math.imul(result + 5, 0x9e3779b1) ^ Math.imul(result2 + 7, 0x85ebca77);
-  return (h ^ (h >>> 16)) >>> 0;
+  return h ^ (h >>> 16);
 }

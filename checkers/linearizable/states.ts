@@ -13,6 +13,10 @@ const LOST = Symbol('lost');
 const DENSE_ENTRIES = 1 << 20;
 /** With more kinds, that table would hold too few states to pay. */
 const DENSE_KINDS = 1 << 14;
+/** With more kinds, a short search leaves it mostly empty. It then earns its entries by the steps that it lacks. */
+const FEW_KINDS = 64;
+const FIRST_ENTRIES = 1 << 14;
+const ENTRIES_PER_STEP = 8;
 /** The sizes in bytes of an interned state, the overhead of an object, and a cache entry. */
 const STATE_BYTES = 80;
 const OBJECT_BYTES = 300;
@@ -31,6 +35,7 @@ export class States {
   /** The next state at index state * width + kind. Used while there are few states and kinds. */
   #dense = new Int32Array(0);
   #width = 0;
+  #allowedEntries = FIRST_ENTRIES;
   readonly #sparse = new PairCache();
   readonly #leads = new Map<number, boolean>();
   #bytes = 0;
@@ -136,6 +141,7 @@ export class States {
   }
 
   #slowly(state: number, kind: number): number {
+    this.#allowedEntries = Math.min(DENSE_ENTRIES, this.#allowedEntries + ENTRIES_PER_STEP);
     if (this.#widen(state)) return this.step(state, kind);
     const known = this.#sparse.get(state, kind);
     if (known !== MISSING) return known;
@@ -149,7 +155,8 @@ export class States {
     const width = this.#kinds.size;
     const old = this.#width === 0 ? 0 : this.#dense.length / this.#width;
     const rows = Math.max(8, old, state < old ? 0 : 2 * (state + 1));
-    if (width > DENSE_KINDS || width * rows > DENSE_ENTRIES) return false;
+    const allowed = width <= FEW_KINDS ? DENSE_ENTRIES : this.#allowedEntries;
+    if (width > DENSE_KINDS || width * rows > allowed) return false;
     const dense = new Int32Array(width * rows).fill(MISSING);
     for (let from = 0; from < old; from++) {
       dense.set(this.#dense.subarray(from * this.#width, (from + 1) * this.#width), from * width);

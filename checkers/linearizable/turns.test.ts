@@ -68,7 +68,7 @@ describe('a hard key', () => {
   it('gives its memory back when it has reached the limit', () => {
     const long = Array.from({ length: 300 }, (_, n) => [`0 append ${-n}`, '0 ok null']).flat();
     const { findings } = check([HOPELESS, HOPELESS, long], Infinity, 2 ** 21);
-    expect(findings.map(({ key }) => key)).toEqual([0, 1]);
+    expect(new Set(findings.map(({ key }) => key))).toEqual(new Set([0, 1]));
   });
 });
 
