@@ -16,8 +16,8 @@ export function withAdminCalls<T extends { readonly admin?: Admin }>(system: T, 
 export function withPlainOutcomes(calls: Calls): Calls {
   const wrapped =
     (call: AdminCall): AdminCall =>
-    async (nodes, random, signal) => {
-      const answer = await withPlainError(() => call(nodes, random, signal));
+    async (...args) => {
+      const answer = await withPlainError(() => call(...args));
       return typeof answer === 'string' ? hide(answer) : '';
     };
   return Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, wrapped(call)]));

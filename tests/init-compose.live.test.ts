@@ -52,7 +52,7 @@ describe('init compose', () => {
     const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
     const instance = { env: {}, argv: ['redis-server', '--requirepass', 's3cret'] };
     const client = (await import(join(TEMPLATES, 'redis.mjs'))) as { connect(node: FileNode): Promise<unknown> };
-    await client.connect(fileNode({ endpoint: () => endpoint, instance } as unknown as Node, 'client'));
+    await client.connect(fileNode({ endpoint: () => endpoint, instance } as unknown as Node, 'client', {}));
     expect(sent).toMatch(/AUTH.*s3cret/s);
   });
 

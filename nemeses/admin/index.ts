@@ -61,13 +61,13 @@ class Caller {
   ) {}
 
   async perform(value: unknown, signal: AbortSignal) {
-    const { system, clock, cluster } = this.run;
+    const { system, clock, cluster, systemOptions } = this.run;
     if (!isAdminValue(value)) throw new Error('the value does not describe an administrative call');
     const call = adminCallsOf(system)[value.kind];
     if (call === undefined) throw new Error(`${system.name} no longer offers this call`);
     if (this.#isCalling) throw new Error('the previous call is still running');
     const limit = clock.within(this.timeoutMs, signal);
-    const calling = Promise.resolve(call(cluster.nodes, Random.fromSeed(value.seed), limit));
+    const calling = Promise.resolve(call(cluster.nodes, Random.fromSeed(value.seed), limit, systemOptions));
     this.#isCalling = true;
     const settled = calling.finally(() => (this.#isCalling = false));
     const answer: unknown = await heeding(limit, settled).catch((error: unknown) => {

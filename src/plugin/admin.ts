@@ -12,6 +12,7 @@ export type AdminCall<N = Node> = (
   nodes: readonly N[],
   random: Random,
   signal: AbortSignal,
+  systemOptions?: unknown,
 ) => string | Promise<string>;
 
 /** Shared by all copies of the package that may be loaded. */

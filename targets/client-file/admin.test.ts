@@ -34,10 +34,14 @@ describe('a call', () => {
     instance: { service: 'db', argv: [], env: { DB_PASSWORD: 'hunter2secret' } },
   } as unknown as Node;
   const make = (call: AdminCall<FileNode>) =>
-    fileCalls(defineAdmin({ call }), 'sql')['call']?.([node], Random.fromSeed(1), AbortSignal.any([]));
+    fileCalls(defineAdmin({ call }), 'sql')['call']?.([node], Random.fromSeed(1), AbortSignal.any([]), { shards: 2 });
 
   it('gets the nodes as the other functions do', async () => {
     expect(await make(([first]) => `${first?.service} ${first?.tier} ${first?.host}`)).toBe('db router sql');
+  });
+
+  it('finds the options of the system in each node', async () => {
+    expect(await make(([first]) => JSON.stringify(first?.options))).toBe('{"shards":2}');
   });
 
   it('has no password in its description or its error', async () => {

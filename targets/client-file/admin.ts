@@ -23,13 +23,13 @@ export function adminExport(exports: Exports): Admin<FileNode> | undefined {
 export function fileCalls({ calls }: Admin<FileNode>, port: string): Admin['calls'] {
   const adapted =
     (call: AdminCall<FileNode>): AdminCall =>
-    async (nodes, random, signal) => {
+    async (nodes, random, signal, options) => {
       // Deadlines do not keep the process alive, so it would exit silently on a promise that never settles.
       using _alive = setInterval(() => undefined, 60_000);
       // A driver may emit an error that nothing listens to, which must not end the run.
       const watch = new Watch(() => undefined);
-      const fileNodes = nodes.map((node) => fileNode(node, port));
-      const calling = watch.run(() => call(fileNodes, random, signal));
+      const fileNodes = nodes.map((node) => fileNode(node, port, options));
+      const calling = watch.run(() => call(fileNodes, random, signal, options));
       return (await heeding(signal, calling)) as string;
     };
   const all = Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, adapted(call)]));

@@ -54,13 +54,13 @@ function transferWith(transfer: UserFunction): NonNullable<ClusterControls['tran
 }
 
 /** Also rejects if the function returns false, or overlooks an HTTP error. */
-function call(work: UserFunction, nodes: readonly Node[], { system }: Run, signal: AbortSignal): Promise<unknown> {
+function call(work: UserFunction, nodes: readonly Node[], run: Run, signal: AbortSignal): Promise<unknown> {
   return withPlainError(async () => {
     // Deadlines do not keep the process alive, so it would exit silently on a promise that never settles.
     using _alive = setInterval(() => undefined, 60_000);
     // A driver's late errors are to be expected while nodes are down.
     const watch = new Watch(() => undefined);
-    const fileNodes = nodes.map((node) => fileNode(node, clientPortOf(system)));
+    const fileNodes = nodes.map((node) => fileNode(node, clientPortOf(run.system), run.systemOptions));
     const calling = watch.run(() => work(...fileNodes, signal));
     const answer = await heeding(signal, calling);
     if (watch.status >= 400) throw statusError(watch.status);

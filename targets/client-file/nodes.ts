@@ -16,6 +16,8 @@ export interface FileNode extends Endpoint {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The container's command line. */
   readonly argv: readonly string[];
+  /** The values of the system's `options`, as `-o name=value` has set them. They are the same for all nodes. */
+  readonly options: Readonly<Record<string, unknown>>;
   /** In `connect`, the addresses of all nodes with clients, for a driver that picks its own. */
   readonly seeds: readonly Endpoint[];
 }
@@ -29,6 +31,7 @@ export function clientPortOf({ ports }: Pick<System, 'ports'>): string {
 export function fileNode(
   node: Node,
   port: string,
+  options: unknown,
   onUse = (): void => undefined,
   all = [node] as readonly Node[],
 ): FileNode {
@@ -50,6 +53,7 @@ export function fileNode(
     tier: node.tier?.name,
     env: node.instance?.env ?? process.env,
     argv: node.instance?.argv ?? [],
+    options: (options ?? {}) as FileNode['options'],
     get seeds() {
       return used(all.flatMap((each) => addressOf(each, port) ?? []));
     },

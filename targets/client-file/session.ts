@@ -230,7 +230,7 @@ export class ClientFileSession {
   /** Rejects if the node cannot be reached, which proves that an operation had no effect. */
   async connect(node: Node, signal: AbortSignal): Promise<Connection> {
     const { connect } = this.functions;
-    const address = fileNode(node, this.#port, () => (this.#usesAddress = true), this.nodes);
+    const address = fileNode(node, this.#port, this.run.systemOptions, () => (this.#usesAddress = true), this.nodes);
     if (connect === undefined) {
       const why = await heeding(signal, whyUnreachable(node.endpoint(this.#port)));
       if (why !== undefined) throw new Error(why);
@@ -331,7 +331,7 @@ export class ClientFileSession {
 
   #ask(f: string, question: UserFunction, watch: Watch, signal: AbortSignal): Promise<unknown> {
     const expected = this.run.cluster.nodes.filter(({ instance }) => instance?.hasClients || !instance?.isImplied);
-    const nodes = expected.map((node) => fileNode(node, this.#port));
+    const nodes = expected.map((node) => fileNode(node, this.#port, this.run.systemOptions));
     const answer = watch.run(() => this.#enter(f, () => question(nodes, signal)));
     return heeding(signal, answer);
   }

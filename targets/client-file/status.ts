@@ -143,7 +143,8 @@ export class FileStatus {
 
   #ask(node: Node, run: Run, signal: AbortSignal): Promise<unknown> {
     const { ask } = this.source;
+    const asked = fileNode(node, clientPortOf(run.system), run.systemOptions);
     // A driver's late errors are to be expected while nodes are down.
-    return new Watch(() => undefined).run(() => ask(fileNode(node, clientPortOf(run.system)), signal));
+    return new Watch(() => undefined).run(() => ask(asked, signal));
   }
 }
