@@ -120,7 +120,8 @@ const EXTERNAL = Object.keys(manifest.dependencies).filter((name) => !BUNDLED.in
 
 /**
  * Modules that share a file, each with its imports unless an earlier row took them. Node needs about a millisecond for
- * every file, and `check` would otherwise load 40. tests/start-up.slow.test.ts checks what quick commands load.
+ * every file, and `check` would otherwise load 40. tests/getting-started/start-up.slow.test.ts checks what quick
+ * commands load.
  */
 const CHUNKS = [
   { name: 'base', test: /\/dist\/src\/(errors\.js|text\.js|history\/|time\/)/ },

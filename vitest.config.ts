@@ -4,9 +4,9 @@ import { join, relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { groupBy } from './src/history/group-by.js';
-import { BUILT_MODULE, builtModules } from './tests/built-modules.js';
-import { startingOrder } from './tests/file-order.js';
-import { ROOT, testFiles, type Tier } from './tests/source-files.js';
+import { BUILT_MODULE, builtModules } from './tests/support/built-modules.js';
+import { startingOrder } from './tests/support/file-order.js';
+import { ROOT, testFiles, type Tier } from './tests/support/source-files.js';
 
 /** Tests with the tag `long` run only in `npm run test:long`, which sets this variable. */
 const isLongRun = process.env['LONG_RUNS'] === '1';
@@ -30,7 +30,7 @@ const COMMON = {
   // A tag's own `skip` would not do, because `it.skipIf(false)` overrides it.
   tagsFilter: isLongRun ? [] : ['!long'],
   exclude: ['dist/**', 'node_modules/**', 'results/**'],
-  setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts', 'tests/listeners.ts'],
+  setupFiles: ['tests/support/seed.ts', 'tests/support/hide-logins.ts', 'tests/support/listeners.ts'],
   // A larger young generation means fewer garbage collections.
   execArgv: ['--max-semi-space-size=64'],
   // Extra certificates triple the start-up time of every Node process. Only npm needs them, in the install test.
@@ -55,8 +55,8 @@ function sharingProjects(tier: Tier, timeouts = {}) {
   const files = testFiles(tier).filter(hasTestsToRun);
   const separate = files.filter((name) => hasFileTag(name, 'own-process'));
   const sharing = files.filter((name) => !separate.includes(name));
-  const options = { ...COMMON, ...timeouts, globalSetup: 'tests/bare-path.ts' };
-  const setupFiles = [...COMMON.setupFiles, 'tests/leaks.ts'];
+  const options = { ...COMMON, ...timeouts, globalSetup: 'tests/support/bare-path.ts' };
+  const setupFiles = [...COMMON.setupFiles, 'tests/support/leaks.ts'];
   return [
     { plugins, test: { ...options, name: tier, include: sharing, isolate: false, setupFiles } },
     { test: { ...options, name: `${tier}-own-process`, include: separate } },
@@ -106,7 +106,7 @@ export default defineConfig({
   test: {
     projects: PROJECTS,
     ...COMMON,
-    globalSetup: 'tests/process-deaths.ts',
+    globalSetup: 'tests/support/process-deaths.ts',
     sequence: isShuffled ? {} : { sequencer: SlowestFirst },
   },
 });

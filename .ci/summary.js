@@ -35,7 +35,7 @@ function failuresOfFile({ name, status, message, assertionResults }) {
 function failuresOfStep({ name, code, files, log }) {
   const failures = files.flatMap(failuresOfFile);
   if (code === 0) return failures;
-  // tests/process-deaths.ts writes these lines.
+  // tests/support/process-deaths.ts writes these lines.
   const deaths = log.match(/A test process died with .*/g) ?? [];
   failures.push(...deaths.map((death) => `the step ${name}\n${death}`));
   if (failures.length > 0) return failures;
@@ -100,7 +100,7 @@ function printSteps(steps) {
   ]);
 }
 
-/** tests/repeat.ts writes these lines. */
+/** tests/support/repeat.ts writes these lines. */
 function printRepeats(steps) {
   const lines = steps.flatMap(({ log }) => log.match(/(?<=Repeated after UNKNOWN: ).*/g) ?? []);
   printSection(

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { AppApi } from '../src/plugin/app-tests.js';
-import { scratchFolder } from '../tests/command.js';
+import { scratchFolder } from '../tests/support/command.js';
 import { addressedIn } from './addressed.js';
 import type { Test } from './file.js';
 

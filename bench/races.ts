@@ -18,13 +18,13 @@ export interface Application {
   readonly races: readonly string[];
 }
 
-/** A server of tests/races, with its bug. */
+/** A server of tests/fixtures/races, with its bug. */
 export function smallApplication(name: string, race: string, store?: string): Application {
   const files = store === undefined ? ['compose'] : ['compose', store];
   return {
     name,
-    compose: files.map((file) => `tests/races/${file}.yaml`),
-    testFile: `tests/races/${name}/app.faultline.mjs`,
+    compose: files.map((file) => `tests/fixtures/races/${file}.yaml`),
+    testFile: `tests/fixtures/races/${name}/app.faultline.mjs`,
     env: { CASE: name, BUG: '1' },
     races: [race],
   };

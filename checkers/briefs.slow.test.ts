@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../src/internal.js';
-import { BOTH_TIERS, cases } from '../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../tests/support/long-runs.js';
 import { LEVELS } from './consistency/index.js';
 import { weakHistories } from './consistency/testing/machines.js';
 import { modelOf, models } from './linearizable/index.js';

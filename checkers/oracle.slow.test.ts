@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../src/internal.js';
-import { BOTH_TIERS, cases } from '../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../tests/support/long-runs.js';
 import { checkOperations, modelOf, type KeyFinding } from './linearizable/index.js';
 import {
   counterMachine,

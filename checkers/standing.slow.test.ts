@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { History, Random, type Checker, type Op } from '../src/internal.js';
-import { BOTH_TIERS, cases } from '../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../tests/support/long-runs.js';
 import { LEVELS } from './consistency/index.js';
 import { litmusHistories, weakHistories } from './consistency/testing/machines.js';
 import type { LogBug } from './delivery/testing/log-broker.js';

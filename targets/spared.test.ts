@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { OWN_NODES } from '../src/control/ownership.js';
 import type { Node } from '../src/internal.js';
 import { usageError } from '../src/options/option-spec.js';
-import { partsOf, planRun } from '../tests/implied-target.js';
+import { partsOf, planRun } from '../tests/support/implied-target.js';
 import { nemeses } from '../runner/registry/built-ins.js';
 import { clusterNeeds } from '../runner/run/record/provision.js';
 import { requireData, sparedFaults, sparedKinds, unsparedFaults, withSmallDisk } from './spared.js';

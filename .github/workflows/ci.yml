@@ -45,4 +45,4 @@ jobs:
       - run: .ci/run
         env:
           # The Kubernetes test cluster needs cgroup v1, which GitHub's runners do not have.
-          CI_MAY_SKIP: tests/kube.live.test.ts
+          CI_MAY_SKIP: tests/other-nodes/kube.live.test.ts

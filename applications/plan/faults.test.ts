@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { tiersOf, type FaultRound } from '../../runner/index.js';
 import type { TestOptions } from '../../src/options/test-options.js';
-import { scratchFolder } from '../../tests/command.js';
-import { useCode } from '../../tests/implied-target.js';
+import { scratchFolder } from '../../tests/support/command.js';
+import { useCode } from '../../tests/support/implied-target.js';
 import { review } from '../../runner/run/record/rounds/goals.js';
 import { dryRun } from '../../runner/run/record/testing/dry-run.js';
-import { instance, planOfShop, SHOP, type Instances } from '../../tests/shop-plans.js';
+import { instance, planOfShop, SHOP, type Instances } from '../../tests/support/shop-plans.js';
 import { laterFaultRounds } from './fault-rounds.js';
 
 const WORKER = { name: 'worker', nodes: ['n2'], hasClients: false, keepsData: false };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { scratchFolder } from '../../tests/command.js';
-import { planRun, planText, useCode } from '../../tests/implied-target.js';
+import { scratchFolder } from '../../tests/support/command.js';
+import { planRun, planText, useCode } from '../../tests/support/implied-target.js';
 import { deploymentKey } from '../../targets/deployment-key.js';
-import { planOfShop, SHOP } from '../../tests/shop-plans.js';
+import { planOfShop, SHOP } from '../../tests/support/shop-plans.js';
 
 const { file } = scratchFolder();
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Hold } from '../../src/history/holds.js';
-import { scratchFolder } from '../../tests/command.js';
-import { useCode } from '../../tests/implied-target.js';
-import { planOfShop } from '../../tests/shop-plans.js';
+import { scratchFolder } from '../../tests/support/command.js';
+import { useCode } from '../../tests/support/implied-target.js';
+import { planOfShop } from '../../tests/support/shop-plans.js';
 import { openTarget } from '../../commands/open/open-target.js';
 import type { TestResult } from '../../runner/store/app-tests.js';
 import { planSchema, type StoredChecker, type StoredPlan } from '../../runner/store/schema.js';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../../src/internal.js';
-import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../tests/support/long-runs.js';
 import { historyOf, operationsOf, registerMachine } from '../testing/arbitrary.js';
 import { budgetOf, type Budget } from '../shared/budget.js';
 import { blocksOf } from './blocks.js';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { CheckResult, Op } from '../../src/internal.js';
-import { run } from '../../tests/command.js';
+import { run } from '../../tests/support/command.js';
 import { corporaPresent, DATA, overCorpora, recorded } from '../testing/corpora.js';
 import { judged, kindsOf } from './testing/samples.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { History } from '../../src/internal.js';
-import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../tests/support/long-runs.js';
 import { checkOperations, modelOf } from '../linearizable/index.js';
 import { CONTEXT } from '../testing/script.js';
 import { tryCorrectBrokers, tryCorrectTransactions } from './testing/correct-brokers.js';

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { ndjsonLine } from '../../runner/formats/formats.js';
 import { ednLine } from '../../runner/formats/write-edn.js';
 import type { CheckResult } from '../../src/internal.js';
-import { run, scratchFolder } from '../../tests/command.js';
-import { longerRuns } from '../../tests/long-runs.js';
+import { run, scratchFolder } from '../../tests/support/command.js';
+import { longerRuns } from '../../tests/support/long-runs.js';
 import { tryCorrectBrokers } from './testing/correct-brokers.js';
 import { judged, logSample, queueSample, textOf } from './testing/samples.js';
 

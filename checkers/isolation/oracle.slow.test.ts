@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { longerRuns } from '../../tests/long-runs.js';
+import { longerRuns } from '../../tests/support/long-runs.js';
 import { checkIsolation } from '../library.js';
 import { checkerVerdict } from '../testing/checker-verdict.js';
 import { corporaPresent, overCorpora } from '../testing/corpora.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { History, Random } from '../../src/internal.js';
-import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../tests/support/long-runs.js';
 import { checkOperations, modelOf } from '../linearizable/index.js';
 import { implies, isMinor, ISOLATION_LEVELS } from './levels.js';
 import { UNCOMMITTED } from './testing/brute-force.js';

@@ -8,7 +8,7 @@ import {
   type CheckResult,
   type Op,
 } from '../../src/internal.js';
-import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../tests/support/long-runs.js';
 import { budgetOf } from '../shared/budget.js';
 import { decideIsolation } from './decide.js';
 import type { Decision } from './decision.js';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { History, tableOf, type Op, type Operation } from '../../src/internal.js';
-import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../tests/support/long-runs.js';
 import { counterMachine, historyOf, listMachine, operationsOf, registerMachine } from '../testing/arbitrary.js';
 import { bruteForce } from '../testing/brute-force.js';
 import { stringMachine } from '../testing/machines.js';

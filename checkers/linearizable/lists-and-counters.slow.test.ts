@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { History, type Op } from '../../src/internal.js';
-import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../tests/support/long-runs.js';
 import { checkOperations, modelOf } from './index.js';
 import { historyOf, listMachine, operationsOf, counterMachine } from '../testing/arbitrary.js';
 import { bruteForce } from '../testing/brute-force.js';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../../src/internal.js';
-import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../tests/support/long-runs.js';
 import { modelOf, type AnyModel, type ObjectHistory, type Quick } from './index.js';
 import { LinearizabilityMonitor, type MonitorOptions } from './monitor.js';
 import {

@@ -7,7 +7,7 @@ import {
   type Operation,
   type SequentialModel,
 } from '../../src/internal.js';
-import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../tests/support/long-runs.js';
 import { checkLinearizable } from '../library.js';
 import { operationsOf } from '../testing/arbitrary.js';
 import { longRun } from '../testing/long-run.js';

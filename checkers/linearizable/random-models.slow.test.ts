@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { defineModel, Random, tableOf, type ModelOp, type Op, type SequentialModel } from '../../src/internal.js';
-import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../tests/support/long-runs.js';
 import { budgetOf } from '../shared/budget.js';
 import { operationsOf } from '../testing/arbitrary.js';
 import { bruteObject } from '../testing/brute-force.js';

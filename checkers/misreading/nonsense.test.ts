@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lines, run } from '../../tests/command.js';
+import { lines, run } from '../../tests/support/command.js';
 
 type Call = readonly [f: string, argument: string, result?: string];
 

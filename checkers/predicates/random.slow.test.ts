@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../tests/support/long-runs.js';
 import { implies, ISOLATION_LEVELS, type IsolationLevel } from '../isolation/levels.js';
 import { LIMITS } from '../isolation/testing/checked.js';
 import { checkPredicates } from './index.js';

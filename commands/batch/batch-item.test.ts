@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { targetOf } from '../../tests/implied-target.js';
+import { targetOf } from '../../tests/support/implied-target.js';
 import { parseFlags } from '../../runner/shared/load-options.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { itemsOf, shardOf, type BatchItem, type ItemsRequest } from './batch-item.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { nemeses } from '../../runner/registry/built-ins.js';
 import { PLAIN_NAMES } from '../../runner/report/console/plain-faults.js';
-import { run } from '../../tests/command.js';
+import { run } from '../../tests/support/command.js';
 import { TestResults } from '../server/testing/results-folder.js';
 
 const SIMULATION = '--cluster sim --workload register --nemesis none --time 2s --rate 100 --seed 5'.split(' ');

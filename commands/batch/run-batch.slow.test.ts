@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { FaultlineError } from '../../src/errors.js';
-import { run, scratchFolder } from '../../tests/command.js';
-import { planRun, runAndStore } from '../../tests/implied-target.js';
+import { run, scratchFolder } from '../../tests/support/command.js';
+import { planRun, runAndStore } from '../../tests/support/implied-target.js';
 import { readRecord, recordFiles } from '../../runner/store/batch-record.js';
 import { runInProcess } from './parallel/run-process.js';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { run, scratchFolder } from '../../tests/command.js';
+import { run, scratchFolder } from '../../tests/support/command.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
 
 const { folder } = scratchFolder();

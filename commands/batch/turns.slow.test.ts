@@ -1,8 +1,8 @@
 // @module-tag own-process
 import { join } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
-import { run, scratchFolder } from '../../tests/command.js';
-import { planRun } from '../../tests/implied-target.js';
+import { run, scratchFolder } from '../../tests/support/command.js';
+import { planRun } from '../../tests/support/implied-target.js';
 import { runAndStore } from '../../runner/run/run.js';
 import { addTurn, nextTurn } from '../../runner/store/turns.js';
 

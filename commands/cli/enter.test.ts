@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { run, scratchFolder } from '../../tests/command.js';
-import { planRun } from '../../tests/implied-target.js';
+import { run, scratchFolder } from '../../tests/support/command.js';
+import { planRun } from '../../tests/support/implied-target.js';
 import type { LiveNode } from '../../runner/registry/built-ins.js';
 import type { CliContext } from '../../runner/shared/context.js';
 import { RunFolder } from '../../runner/store/run-folder.js';

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { expect, it } from 'vitest';
-import { run, scratchFolder } from '../../tests/command.js';
+import { run, scratchFolder } from '../../tests/support/command.js';
 
 const { file } = scratchFolder();
 

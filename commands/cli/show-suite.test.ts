@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { clusters } from '../../runner/registry/built-ins.js';
 import type { ClusterCapability, ClusterProvider, Support } from '../../src/internal.js';
-import { run, scratchFolder } from '../../tests/command.js';
+import { run, scratchFolder } from '../../tests/support/command.js';
 
 const { file } = scratchFolder();
 

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { longFlag, optionKey, optionVariable } from '../../src/options/option-spec.js';
 import { TEST_OPTION_ROWS, TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
-import { run, scratchFolder } from '../../tests/command.js';
-import { targetOf, useCode } from '../../tests/implied-target.js';
+import { run, scratchFolder } from '../../tests/support/command.js';
+import { targetOf, useCode } from '../../tests/support/implied-target.js';
 import { draftsOf } from '../batch/suite/draft.js';
 import { parseSuite } from '../batch/suite/mistakes.js';
 import { usePlugins } from '../../runner/registry/registered.js';
@@ -117,7 +117,7 @@ function parseCommand(command: string): TestOptions {
   return load({ flags: commandWith('test', TEST_OPTIONS).exitOverride().parse(words).opts() });
 }
 
-// Consent counts only on the command line: see tests/deployed.live.test.ts.
+// Consent counts only on the command line: see tests/running-system/deployed.live.test.ts.
 describe.each(TEST_OPTION_ROWS.filter(([key]) => key !== 'yesHarmIt'))('the option %s', (key, row) => {
   const [sample, beside] = SAMPLES[key];
   const text = optionText(sample);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { BIN, run, scratchFolder } from '../../tests/command.js';
+import { BIN, run, scratchFolder } from '../../tests/support/command.js';
 
 const { folder, file } = scratchFolder();
 
@@ -31,7 +31,7 @@ it('reads FAULTLINE_QUEUE, but lets no program inherit it', { timeout: 60_000 },
   const plugin = file(
     'prints.mjs',
     `import { execSync } from 'node:child_process';
-    export { default } from ${JSON.stringify(join(import.meta.dirname, '../../tests/campaign/fragile.mjs'))};
+    export { default } from ${JSON.stringify(join(import.meta.dirname, '../../tests/fixtures/campaign/fragile.mjs'))};
     execSync('env', { stdio: 'inherit' });`,
   );
   const options = { env: { FAULTLINE_QUEUE: 'redis://:hunter2' }, reject: false };

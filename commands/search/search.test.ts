@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../src/random/random.js';
-import { partsOf, planRun } from '../../tests/implied-target.js';
+import { partsOf, planRun } from '../../tests/support/implied-target.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
 import { descendant, search, type SearchedRun, type SearchOptions, type SearchProgress, mutate } from './search.js';
 import type { RunSummary } from './summary.js';

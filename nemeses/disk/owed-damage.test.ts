@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { FolderDisk } from '../../clusters/shared/disks/folder-disk.js';
 import type { Node, Run } from '../../src/internal.js';
-import { scratchFolder } from '../../tests/command.js';
+import { scratchFolder } from '../../tests/support/command.js';
 import { fileKindsOf } from './file-kinds.js';
 import { planOwedDamage } from './owed-damage.js';
 

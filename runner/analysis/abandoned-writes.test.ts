@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { lossesOf } from '../../checkers/lost/losses.js';
 import { disappearanceOf } from '../../src/history/abandoned-damage.js';
 import { faultsOf, History, type Op, type Operation } from '../../src/internal.js';
-import { judgeRun } from '../../tests/implied-target.js';
+import { judgeRun } from '../../tests/support/implied-target.js';
 import { findingsOf } from '../report/html/finding.js';
 import { renderHtml } from '../report/testing/render-html.js';
 import { syntheticRun } from '../report/testing/synthetic-run.js';

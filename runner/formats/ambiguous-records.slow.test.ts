@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { run } from '../../tests/command.js';
+import { run } from '../../tests/support/command.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'faultline-records-'));
 afterAll(() => rmSync(dir, { recursive: true }));

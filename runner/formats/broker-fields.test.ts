@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../src/internal.js';
-import { run, scratchFolder } from '../../tests/command.js';
+import { run, scratchFolder } from '../../tests/support/command.js';
 
 type Event = readonly [process: number, type: string, f: string, value?: number | string | undefined];
 

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { checkLinearizable } from '../../checkers/library.js';
 import { Random } from '../../src/random/random.js';
-import { run } from '../../tests/command.js';
-import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
+import { run } from '../../tests/support/command.js';
+import { BOTH_TIERS, cases } from '../../tests/support/long-runs.js';
 
 interface Call {
   readonly process: number;

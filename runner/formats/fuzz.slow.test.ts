@@ -1,5 +1,5 @@
 import { it } from 'vitest';
-import { longerRuns } from '../../tests/long-runs.js';
+import { longerRuns } from '../../tests/support/long-runs.js';
 import { FORMAT_NAMES } from './formats.js';
 import { fuzz } from './testing/fuzz.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lines, run, scratchFolder } from '../../tests/command.js';
+import { lines, run, scratchFolder } from '../../tests/support/command.js';
 import { ednOf } from './write-edn.js';
 
 const { file } = scratchFolder();

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { planRun } from '../../tests/implied-target.js';
+import { planRun } from '../../tests/support/implied-target.js';
 import { workloads } from './built-ins.js';
 import { CONTEXT, script } from '../../checkers/testing/script.js';
 import { History } from '../../src/history/history.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
-import { run, scratchFolder } from '../../tests/command.js';
+import { run, scratchFolder } from '../../tests/support/command.js';
 import { parseFlags } from '../shared/load-options.js';
 import { askedPromise, promisedCheckers } from './promised.js';
 

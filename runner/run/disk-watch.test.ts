@@ -2,7 +2,7 @@ import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { FaultlineError } from '../../src/errors.js';
-import { partsOf, planRun } from '../../tests/implied-target.js';
+import { partsOf, planRun } from '../../tests/support/implied-target.js';
 import { failureText } from '../shared/failure.js';
 import { diskError } from '../shared/full-disk.js';
 import type { StoredResults } from '../store/schema.js';

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { scratchFolder } from '../../tests/command.js';
+import { scratchFolder } from '../../tests/support/command.js';
 import { importsIn } from './module-lookup.js';
 
 const { folder, file } = scratchFolder();

@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../../clusters/host/sockets.js';
-import { scratchFolder } from '../../tests/command.js';
+import { scratchFolder } from '../../tests/support/command.js';
 import { isNamedByNodes } from './ask-members.js';
 
 const isMissing = spawnSync('redis-server', ['--version']).status !== 0;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { calmPlan } from '../../commands/search/testing/calm-plan.js';
-import { runInMemory } from '../../tests/implied-target.js';
+import { runInMemory } from '../../tests/support/implied-target.js';
 import { clockFor, PAXOS_BUGS, PAXOS_CONTROLS } from './bugs.js';
 import type { Request } from './core/index.js';
 import { Solo } from './core/testing/solo.js';

@@ -1,7 +1,7 @@
 // @module-tag long
 import { expect, it, vi } from 'vitest';
 import { realClock, within, type Node, type Run } from '../../src/internal.js';
-import { longerRuns } from '../../tests/long-runs.js';
+import { longerRuns } from '../../tests/support/long-runs.js';
 import { knownRabbitmq } from './known.js';
 import { Listeners } from './listeners.js';
 import { HOST, isInstalled, startBroker } from './testing/broker.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { calmPlan } from '../../commands/search/testing/calm-plan.js';
-import { runInMemory } from '../../tests/implied-target.js';
+import { runInMemory } from '../../tests/support/implied-target.js';
 
 const planOf = (seed: number): ReturnType<typeof calmPlan> =>
   calmPlan({ system: 'synod', workload: 'consensus', seed }, { core: true });

@@ -13,8 +13,8 @@ import {
 } from '../../src/internal.js';
 import { logResult } from '../../src/plugin/log-results.js';
 import { workloads } from '../../runner/registry/built-ins.js';
-import { scratchFolder } from '../../tests/command.js';
-import { PYTHON_PREAMBLE } from '../../tests/programs/setting.js';
+import { scratchFolder } from '../../tests/support/command.js';
+import { PYTHON_PREAMBLE } from '../../tests/fixtures/programs/setting.js';
 import { readExports } from './exports.js';
 import type { FileNode } from './nodes.js';
 import { launchOf, type Launch } from './program/launch.js';

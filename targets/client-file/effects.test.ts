@@ -10,7 +10,7 @@ import { adminCallsOf, defineAdmin } from '../../src/plugin/admin.js';
 import type { Run, System } from '../../src/plugin/system.js';
 import { realClock } from '../../src/time/clock.js';
 import { workloads } from '../../runner/registry/built-ins.js';
-import { scratchFolder } from '../../tests/command.js';
+import { scratchFolder } from '../../tests/support/command.js';
 import { adapterTarget } from '../adapter-target.js';
 import { readExports } from './exports.js';
 import { loadClientFile, partsOf } from './load.js';

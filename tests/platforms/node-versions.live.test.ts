@@ -5,9 +5,9 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { engineObstacle } from '../../clusters/docker/testing/engine.js';
 import { condaObstacle } from '../../clusters/docker/testing/stand-in.js';
-import { CACHE_SPY } from '../cache-spy.js';
-import { BIN, faultline, lines, scratchFolder } from '../command.js';
-import { ROOT } from '../source-files.js';
+import { CACHE_SPY } from '../support/cache-spy.js';
+import { BIN, faultline, lines, scratchFolder } from '../support/command.js';
+import { ROOT } from '../support/source-files.js';
 import { installNode } from './conda-node.js';
 
 const obstacle = await condaObstacle();
@@ -40,7 +40,7 @@ file('limit.ts', lines('enum Stock { One = 1 }', 'export const limit: number = S
 
 async function startShop(bugs: string): Promise<string> {
   const env = { BUGS: bugs, PORT: '0' };
-  const server = execa(process.execPath, [join(ROOT, 'tests/dev-server.mjs')], { env, reject: false });
+  const server = execa(process.execPath, [join(ROOT, 'tests/fixtures/dev-server.mjs')], { env, reject: false });
   onTestFinished(() => void server.kill());
   const [port] = (await once(server.stdout, 'data')) as [Buffer];
   return `127.0.0.1:${String(port).trim()}`;

@@ -15,8 +15,8 @@ import {
 } from '../../clusters/docker/testing/other-engines.js';
 import { findBase, makeImage, SERVERS } from '../../clusters/docker/testing/stand-in.js';
 import { standIn as etcd } from '../../clusters/docker/testing/stand-ins/etcd.js';
-import { scratchFolder } from '../command.js';
-import { longerRuns } from '../long-runs.js';
+import { scratchFolder } from '../support/command.js';
+import { longerRuns } from '../support/long-runs.js';
 import { outputOf } from './runs.js';
 
 const SETUP_MS = 1_200_000;

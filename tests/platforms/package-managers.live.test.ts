@@ -5,11 +5,11 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { condaObstacle } from '../../clusters/docker/testing/stand-in.js';
-import { lines, scratchFolder } from '../command.js';
-import { readPage, sectionOf } from '../doc-commands.js';
-import { longerRuns } from '../long-runs.js';
-import { ROOT } from '../source-files.js';
-import { userShell } from '../user-shell.js';
+import { lines, scratchFolder } from '../support/command.js';
+import { readPage, sectionOf } from '../support/doc-commands.js';
+import { longerRuns } from '../support/long-runs.js';
+import { ROOT } from '../support/source-files.js';
+import { userShell } from '../support/user-shell.js';
 import { installNode } from './conda-node.js';
 
 const { folder } = scratchFolder();

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect } from 'vitest';
 import type { StoredResults } from '../../runner/store/schema.js';
-import { BIN } from '../command.js';
-import { ROOT } from '../source-files.js';
+import { BIN } from '../support/command.js';
+import { ROOT } from '../support/source-files.js';
 
 type Variables = Readonly<Record<string, string>>;
 

@@ -7,8 +7,8 @@ import { stringify } from 'yaml';
 import { composeObstacle } from '../../clusters/docker/testing/compose-images.js';
 import { scratchImage } from '../../clusters/docker/testing/scratch-image.js';
 import { condaObstacle } from '../../clusters/docker/testing/stand-in.js';
-import { scratchFolder } from '../command.js';
-import { longerRuns } from '../long-runs.js';
+import { scratchFolder } from '../support/command.js';
+import { longerRuns } from '../support/long-runs.js';
 import { familiesShown, latestResults, outputOf } from './runs.js';
 
 const { folder, file } = scratchFolder();

@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { delaying, engineProxy, type Forward } from '../../clusters/docker/testing/engine-proxy.js';
 import { engineObstacle } from '../../clusters/docker/testing/engine.js';
-import { BIN, scratchFolder } from '../command.js';
+import { BIN, scratchFolder } from '../support/command.js';
 
 const obstacle = await engineObstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;

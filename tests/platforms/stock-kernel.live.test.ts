@@ -15,8 +15,8 @@ import {
   virtualMachineObstacle,
   type VirtualMachine,
 } from '../../clusters/docker/testing/virtual-machine.js';
-import { scratchFolder } from '../command.js';
-import { longerRuns } from '../long-runs.js';
+import { scratchFolder } from '../support/command.js';
+import { longerRuns } from '../support/long-runs.js';
 import { familiesShown, latestResults, outputOf } from './runs.js';
 
 const HOUR_MS = 3_600_000;

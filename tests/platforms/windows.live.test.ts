@@ -9,8 +9,8 @@ import { engineProxy } from '../../clusters/docker/testing/engine-proxy.js';
 import { engineObstacle } from '../../clusters/docker/testing/engine.js';
 import { condaObstacle } from '../../clusters/docker/testing/stand-in.js';
 import { whyUnreachable } from '../../src/internal.js';
-import { BIN, faultline, lines, scratchFolder } from '../command.js';
-import { longerRuns } from '../long-runs.js';
+import { BIN, faultline, lines, scratchFolder } from '../support/command.js';
+import { longerRuns } from '../support/long-runs.js';
 import { installNode } from './conda-node.js';
 
 const hasWine = !(await execa('wine', ['--version'], { reject: false })).failed;

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defined } from '../../runner/shared/defined.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
-import { run } from '../command.js';
-import { runInMemory } from '../implied-target.js';
+import { run } from '../support/command.js';
+import { runInMemory } from '../support/implied-target.js';
 import { digest, fieldLines, shortText } from './summary.js';
 
 /** Nothing is wrapped at this width, so a longer path cannot move a line break. */

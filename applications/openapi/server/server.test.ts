@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { REMOTE_NODES } from '../../../src/control/ownership.js';
 import type { Cluster, Node } from '../../../src/control/cluster.js';
 import { NS_PER_S, realClock } from '../../../src/time/clock.js';
-import { type Intercept, startNotes } from '../../../tests/notes-api.js';
+import { type Intercept, startNotes } from '../../../tests/fixtures/notes-api.js';
 import type { Settings } from '../settings.js';
 import { NoAnswer } from '../transport.js';
 import { Server } from './server.js';

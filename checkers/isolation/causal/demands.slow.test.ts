@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../../src/internal.js';
-import { BOTH_TIERS, cases } from '../../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../../tests/support/long-runs.js';
 import { chainsOf } from '../chains.js';
 import { Graph } from '../graph.js';
 import { LevelGraph } from '../level-graph.js';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { BOTH_TIERS, cases } from '../../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../../tests/support/long-runs.js';
 import { historyOf, operationsOf, type Machine } from '../../testing/arbitrary.js';
 import {
   bagMachine,

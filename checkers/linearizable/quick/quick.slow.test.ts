@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tableOf, type Op } from '../../../src/internal.js';
-import { BOTH_TIERS, cases } from '../../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../../tests/support/long-runs.js';
 import { counterMachine, historyOf, listMachine, operationsOf, type Machine } from '../../testing/arbitrary.js';
 import { bruteObject } from '../../testing/brute-force.js';
 import {

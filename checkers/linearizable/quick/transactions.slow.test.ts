@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tableOf, type Op, type Random } from '../../../src/internal.js';
 import { realClock } from '../../../src/time/clock.js';
-import { BOTH_TIERS, cases } from '../../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../../tests/support/long-runs.js';
 import { historyOf, operationsOf, type Machine } from '../../testing/arbitrary.js';
 import { bruteObject } from '../../testing/brute-force.js';
 import { longRun, type Service } from '../../testing/long-run.js';

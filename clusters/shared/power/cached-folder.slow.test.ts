@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { bulkTmpdir, scratchFolder } from '../../../tests/command.js';
+import { bulkTmpdir, scratchFolder } from '../../../tests/support/command.js';
 import { CachedFolder } from './cached-folder.js';
 import { DirtyFile, PAGE } from './dirty-file.js';
 import { bytesOf, CHANCES, type Action, type Listing, type ModelCut } from './testing/disk-model.js';

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { scratchFolder } from '../../../tests/command.js';
+import { scratchFolder } from '../../../tests/support/command.js';
 import { CachedFolder } from './cached-folder.js';
 import { PAGE } from './dirty-file.js';
 import type { Entry } from './tree.js';

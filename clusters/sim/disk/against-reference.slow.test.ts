@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { OpenFile } from '../../../src/internal.js';
-import { BOTH_TIERS, cases } from '../../../tests/long-runs.js';
+import { BOTH_TIERS, cases } from '../../../tests/support/long-runs.js';
 import { Computer, FOLDER } from './testing/computer.js';
 import { ReferenceDisk } from './testing/reference.js';
 

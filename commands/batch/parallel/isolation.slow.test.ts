@@ -1,6 +1,6 @@
 // @module-tag own-process
 import { describe, expect, it } from 'vitest';
-import { run, scratchFolder } from '../../../tests/command.js';
+import { run, scratchFolder } from '../../../tests/support/command.js';
 import { refuseSharing } from './isolation.js';
 
 const { folder, file } = scratchFolder();

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { targetOf } from '../../../tests/implied-target.js';
+import { targetOf } from '../../../tests/support/implied-target.js';
 import { chunksOf, type Chunk, type ChunkResult } from '../../search/chunks.js';
 import { NO_FIGURES } from '../../search/summary.js';
 import { isSearchItem, itemsOf } from '../batch-item.js';

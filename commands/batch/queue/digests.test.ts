@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { scratchFolder } from '../../../tests/command.js';
+import { scratchFolder } from '../../../tests/support/command.js';
 import { pluginsDigest } from './digests.js';
 import { suitePath } from './entry.js';
 

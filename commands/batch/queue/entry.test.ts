@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { scratchFolder } from '../../../tests/command.js';
+import { scratchFolder } from '../../../tests/support/command.js';
 import { loadEntries } from './entry.js';
 
 const { folder, file } = scratchFolder();

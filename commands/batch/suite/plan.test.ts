@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { EXIT } from '../../../src/errors.js';
-import { run, scratchFolder } from '../../../tests/command.js';
+import { run, scratchFolder } from '../../../tests/support/command.js';
 
 const { file } = scratchFolder();
 

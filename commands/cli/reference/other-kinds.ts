@@ -1,4 +1,4 @@
-/** The kinds of finding whose checkers have no table of them. tests/manual.test.ts checks that they exist. */
+/** The kinds of finding whose checkers have no table of them. tests/manual/manual.test.ts checks that they exist. */
 export const OTHER_KINDS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Linearizable objects': {
     'stale-read': 'A read returned an old state, although a newer one was already visible or acknowledged.',

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Random } from '../../../src/random/random.js';
-import { planRun, runInMemory } from '../../../tests/implied-target.js';
+import { planRun, runInMemory } from '../../../tests/support/implied-target.js';
 import { scriptOf } from '../../../runner/run/record/script.js';
 import { summarize } from '../summary.js';
 import { fitted } from './script-edit.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { run } from '../../../tests/command.js';
+import { run } from '../../../tests/support/command.js';
 
 type Access = readonly [f: 'r' | 'w', variable: number, version: number | null];
 type Writer = (accesses: readonly Access[], committed?: boolean) => object;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { checkLinearizable } from '../../../checkers/library.js';
 import { Random } from '../../../src/random/random.js';
-import { run } from '../../../tests/command.js';
-import { BOTH_TIERS, cases } from '../../../tests/long-runs.js';
+import { run } from '../../../tests/support/command.js';
+import { BOTH_TIERS, cases } from '../../../tests/support/long-runs.js';
 
 const lines = (records: readonly object[]): string => records.map((one) => `${JSON.stringify(one)}\n`).join('');
 

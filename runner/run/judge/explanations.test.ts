@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { History } from '../../../src/history/history.js';
 import { nemesis, phase, type Event } from '../../../checkers/testing/run-events.js';
-import { judgeRun } from '../../../tests/implied-target.js';
+import { judgeRun } from '../../../tests/support/implied-target.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';

@@ -1,7 +1,7 @@
 // @module-tag own-process
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { CallCounter, withoutArrays } from '../../../checkers/testing/effort.js';
-import { judgeRun } from '../../../tests/implied-target.js';
+import { judgeRun } from '../../../tests/support/implied-target.js';
 import { nightRun, type Night } from './testing/night-run.js';
 
 const SHORT = 30;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
-import { judgeRun, OWN_TRAITS } from '../../../tests/implied-target.js';
+import { judgeRun, OWN_TRAITS } from '../../../tests/support/implied-target.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { answerOf } from '../../report/answer.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Op } from '../../../src/history/op.js';
-import { planRun, targetOf } from '../../../tests/implied-target.js';
+import { planRun, targetOf } from '../../../tests/support/implied-target.js';
 import { RunningJudge } from './interim.js';
 
 /** A judge of registers, with ways to give it an event or a whole call. */

@@ -4,7 +4,7 @@ import { USUAL_TRAITS } from '../../../src/history/harm.js';
 import { History } from '../../../src/history/history.js';
 import { EXIT } from '../../../src/errors.js';
 import type { Op } from '../../../src/history/op.js';
-import { judgeRun } from '../../../tests/implied-target.js';
+import { judgeRun } from '../../../tests/support/implied-target.js';
 import { answerOf } from '../../report/answer.js';
 import { earlyEndNote } from '../record/fail-fast.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { History } from '../../../src/history/history.js';
 import { nemesis, phase, type Event } from '../../../checkers/testing/run-events.js';
-import { judgeRun } from '../../../tests/implied-target.js';
+import { judgeRun } from '../../../tests/support/implied-target.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
 
 const { plan } = syntheticRun({ seed: 1, operations: 10 });

@@ -6,7 +6,7 @@ import type { CheckContext, CheckResult } from '../../../src/plugin/checker.js';
 import type { LogPatterns } from '../../../src/plugin/log-patterns.js';
 import type { System } from '../../../src/plugin/system.js';
 import { knownSecrets } from '../../../src/secrets/known.js';
-import { OWN_TRAITS } from '../../../tests/implied-target.js';
+import { OWN_TRAITS } from '../../../tests/support/implied-target.js';
 import { outlineOf } from '../../../targets/outline.js';
 import { systems } from '../../registry/built-ins.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { History } from '../../../src/history/history.js';
 import { nemesis, phase, seen, unseen, type Event } from '../../../checkers/testing/run-events.js';
-import { judgeRun } from '../../../tests/implied-target.js';
+import { judgeRun } from '../../../tests/support/implied-target.js';
 import { summaryText } from '../../report/console/summary.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
 import type { StoredPlan } from '../../store/schema.js';

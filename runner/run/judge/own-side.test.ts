@@ -3,7 +3,7 @@ import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { CheckContext, Checker } from '../../../src/plugin/checker.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
-import { planRun } from '../../../tests/implied-target.js';
+import { planRun } from '../../../tests/support/implied-target.js';
 import { withOwnSideChecked } from './own-side.js';
 import { replicasChecker } from './replicas.js';
 

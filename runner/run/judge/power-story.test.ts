@@ -3,7 +3,7 @@ import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { DurableFile, LostFile, PowerRecord } from '../../../src/history/power.js';
 import { BANK } from '../../../src/plugin/bank.js';
-import { judgeRun, OWN_TRAITS } from '../../../tests/implied-target.js';
+import { judgeRun, OWN_TRAITS } from '../../../tests/support/implied-target.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { renderHtml } from '../../report/testing/render-html.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';

@@ -2,7 +2,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
-import { judgeRun, planRun } from '../../../tests/implied-target.js';
+import { judgeRun, planRun } from '../../../tests/support/implied-target.js';
 import type * as Registry from '../../registry/built-ins.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
 import type { StoredPlan } from '../../store/schema.js';

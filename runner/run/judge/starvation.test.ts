@@ -3,7 +3,7 @@ import { History } from '../../../src/history/history.js';
 import { phaseStart } from '../../../src/history/notes.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { judgeRun, planRun, runInMemory } from '../../../tests/implied-target.js';
+import { judgeRun, planRun, runInMemory } from '../../../tests/support/implied-target.js';
 import type { TargetOptions } from '../../../targets/resolve.js';
 
 const FACTS = { runId: 'r', durationMs: 0, nodes: [], troubles: [], interrupted: false };

@@ -4,7 +4,7 @@ import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { CheckContext, Checker } from '../../../src/plugin/checker.js';
 import type { System } from '../../../src/plugin/system.js';
-import { OWN_TRAITS } from '../../../tests/implied-target.js';
+import { OWN_TRAITS } from '../../../tests/support/implied-target.js';
 import { outlineOf } from '../../../targets/outline.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { plannedTerms } from '../plan/node-checks.js';

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { defineAdmin } from '../../../src/plugin/admin.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
-import { partsOf, planRun } from '../../../tests/implied-target.js';
+import { partsOf, planRun } from '../../../tests/support/implied-target.js';
 import { clusters, nemeses } from '../../registry/built-ins.js';
 import { lookUp } from '../../shared/suggest.js';
 import { planSchema } from '../../store/schema.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { planRun } from '../../../tests/implied-target.js';
+import { planRun } from '../../../tests/support/implied-target.js';
 import { dryRun } from '../record/testing/dry-run.js';
 import { adapter } from './testing/adapter.js';
 

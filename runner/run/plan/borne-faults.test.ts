@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { CAPABILITIES } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
-import { partsOf, planRun, useCode } from '../../../tests/implied-target.js';
+import { partsOf, planRun, useCode } from '../../../tests/support/implied-target.js';
 import { standInsFor } from '../../../targets/client-file/program/stand-ins.js';
 import type { Program } from '../../../targets/client-file/program/program.js';
 import { readExports } from '../../../targets/client-file/exports.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { planRun } from '../../../tests/implied-target.js';
+import { planRun } from '../../../tests/support/implied-target.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { isRace, PROBE } from '../../store/rounds.js';
 

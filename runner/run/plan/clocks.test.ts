@@ -5,7 +5,7 @@ import { capabilitiesOf } from '../../../clusters/ssh/examine.js';
 import { hostFactsSchema } from '../../../clusters/ssh/host/keeper-requests.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { System } from '../../../src/plugin/system.js';
-import { subjectOf } from '../../../tests/implied-target.js';
+import { subjectOf } from '../../../tests/support/implied-target.js';
 import { systems } from '../../registry/built-ins.js';
 import { FaultTable } from './fault-table.js';
 import { leftOutText } from './left-out.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { TestOptions } from '../../../src/options/test-options.js';
-import { planRun } from '../../../tests/implied-target.js';
+import { planRun } from '../../../tests/support/implied-target.js';
 import { crashesAtPoints, failsAtPoints } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { adapter } from './testing/adapter.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { clientNodes, type Cluster } from '../../../src/control/cluster.js';
 import { realClock } from '../../../src/time/clock.js';
-import { partsOf, planRun } from '../../../tests/implied-target.js';
+import { partsOf, planRun } from '../../../tests/support/implied-target.js';
 import { planSchema } from '../../store/schema.js';
 import { buildRun } from '../record/provision.js';
 import { nodeOfThread } from '../record/recording.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { TestOptions } from '../../../src/options/test-options.js';
-import { planRun, useCode } from '../../../tests/implied-target.js';
+import { planRun, useCode } from '../../../tests/support/implied-target.js';
 import { dryRun } from '../record/testing/dry-run.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-plan-'));

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { paceFor } from '../../../src/plugin/fault-schedule.js';
-import { planRun, targetOf } from '../../../tests/implied-target.js';
+import { planRun, targetOf } from '../../../tests/support/implied-target.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { isInsideGroup } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';

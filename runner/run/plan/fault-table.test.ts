@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { CAPABILITIES, type Capability } from '../../../src/control/capability.js';
 import type { HostReport, Support } from '../../../src/control/host-report.js';
 import { defineSystem } from '../../../src/plugin/define-system.js';
-import { subjectOf } from '../../../tests/implied-target.js';
+import { subjectOf } from '../../../tests/support/implied-target.js';
 import { sparedFaults, sparedKinds, unsparedFaults } from '../../../targets/spared.js';
 import { nemeses } from '../../registry/built-ins.js';
 import type { RunFacts } from './fault-rules.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Support, System } from '../../../src/internal.js';
-import { planRun, targetOf, withStoredLinks } from '../../../tests/implied-target.js';
+import { planRun, targetOf, withStoredLinks } from '../../../tests/support/implied-target.js';
 import { chooseLinks, refuseUnmetNeeds } from './links.js';
 
 const ALLOWED: Support = { ok: true, by: 'namespaces' };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { planRun } from '../../../tests/implied-target.js';
+import { planRun } from '../../../tests/support/implied-target.js';
 import { adapter } from './testing/adapter.js';
 
 it.each([

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { CAPABILITIES } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
-import { planRun, useCode } from '../../../tests/implied-target.js';
+import { planRun, useCode } from '../../../tests/support/implied-target.js';
 import { warningsAbout } from '../../../targets/warnings.js';
 import { dryRun } from '../record/testing/dry-run.js';
 import { MAINTENANCE } from './sequences.js';

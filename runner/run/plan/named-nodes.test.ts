@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { planRun } from '../../../tests/implied-target.js';
+import { planRun } from '../../../tests/support/implied-target.js';
 import { withNumberedNodes } from './named-nodes.js';
 import { refuseUnknownNames } from './plan.js';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { firstStartWaitMs, PATIENCE_MS, startWaitMs, whySilent } from '../../../src/plugin/limits.js';
-import { partsOf, planRun } from '../../../tests/implied-target.js';
+import { partsOf, planRun } from '../../../tests/support/implied-target.js';
 
 const systemOn = (cluster: string) => partsOf(planRun({ cluster, nemesis: ['kill'] }, 1, 0)).system;
 

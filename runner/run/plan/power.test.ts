@@ -6,7 +6,7 @@ import { CAPABILITIES, type Capability } from '../../../src/control/capability.j
 import type { HostReport, Support } from '../../../src/control/host-report.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
-import { leftOutNote, partsOf, planRun, useCode } from '../../../tests/implied-target.js';
+import { leftOutNote, partsOf, planRun, useCode } from '../../../tests/support/implied-target.js';
 import type { TargetOptions } from '../../../targets/resolve.js';
 import { clusters, nemeses, systems } from '../../registry/built-ins.js';
 import { keepsPower } from './power.js';

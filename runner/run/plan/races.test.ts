@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { HostReport, Support } from '../../../src/control/host-report.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
-import { planRun, subjectOf, targetOf } from '../../../tests/implied-target.js';
+import { planRun, subjectOf, targetOf } from '../../../tests/support/implied-target.js';
 import { isRace } from '../../store/rounds.js';
 import { FaultTable } from './fault-table.js';
 import { whyNotSteered } from './obstacles.js';

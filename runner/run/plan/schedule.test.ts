@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TestOptions } from '../../../src/options/test-options.js';
-import { planRun, targetOf } from '../../../tests/implied-target.js';
+import { planRun, targetOf } from '../../../tests/support/implied-target.js';
 import { FaultTable } from './fault-table.js';
 import { PORTFOLIO } from './portfolio.js';
 import { allowedFaults } from './available.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { defineNemesis } from '../../../src/plugin/define-nemesis.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
-import { planRun } from '../../../tests/implied-target.js';
+import { planRun } from '../../../tests/support/implied-target.js';
 import type { TargetOptions } from '../../../targets/resolve.js';
 import { nemeses } from '../../registry/built-ins.js';
 import { faultNames } from '../../store/fault-names.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { partsOf } from '../../../tests/implied-target.js';
+import { partsOf } from '../../../tests/support/implied-target.js';
 import { nemeses, systems } from '../../registry/built-ins.js';
 import { kindsOn, leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { StoredPlan } from '../../store/schema.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { TestOptions } from '../../../src/options/test-options.js';
-import { planRun, useCode } from '../../../tests/implied-target.js';
+import { planRun, useCode } from '../../../tests/support/implied-target.js';
 import { CONNECTIONS } from './connection-sequences.js';
 import { WINDOWS } from './window-sequences.js';
 

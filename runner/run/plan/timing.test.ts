@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { planRun, subjectOf } from '../../../tests/implied-target.js';
+import { planRun, subjectOf } from '../../../tests/support/implied-target.js';
 import { systems } from '../../registry/built-ins.js';
 import type { System } from '../../../src/plugin/system.js';
 import { FaultTable } from './fault-table.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { TEST_OPTIONS } from '../../../src/options/test-options.js';
-import { planRun } from '../../../tests/implied-target.js';
+import { planRun } from '../../../tests/support/implied-target.js';
 import { parseFlags } from '../../shared/load-options.js';
 
 const plan = (flags: Record<string, unknown>, number = 0) =>

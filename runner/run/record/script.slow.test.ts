@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { phaseOf } from '../../../src/history/notes.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import { RUN_MATTERS } from '../../../src/control/machine.js';
-import { planRun, runInMemory } from '../../../tests/implied-target.js';
+import { planRun, runInMemory } from '../../../tests/support/implied-target.js';
 import { scriptOf } from './script.js';
 
 const never = new AbortController().signal;

@@ -299,7 +299,8 @@ const DIRECTED: ReadonlySet<string> = new Set([
     'apply-before-chosen',
   ],
   'learner-counts',
-  // tests/deletes-and-replicas.test.ts and tests/followed-log.test.ts have the operations that show these.
+  // tests/guarantees/deletes-and-replicas.test.ts and tests/guarantees/followed-log.test.ts have the operations that
+  // show these.
   ...['install-keeps-deleted', 'follower-never-fetches', 'trim-off-by-one'],
   // These symptoms end when the fault heals.
   ...['never-steps-down', 'faux-leader', 'prepare-disrupts', 'no-pre-vote'],

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import { bulkTmpdir } from '../../../tests/command.js';
+import { bulkTmpdir } from '../../../tests/support/command.js';
 import { freePorts } from '../../shared/testing/free-ports.js';
 
 /** The compiled program, which `npm run test:live` builds first. */

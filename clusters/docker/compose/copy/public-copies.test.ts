@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { STAND_IN } from '../../../../src/internal.js';
-import { scratchFolder } from '../../../../tests/command.js';
+import { scratchFolder } from '../../../../tests/support/command.js';
 import { publicCopies, type UserFile } from './public-copies.js';
 
 const { file } = scratchFolder();

@@ -1,6 +1,6 @@
 import { SERVERS, type StandIn } from '../stand-in.js';
 
-/** Node.js with the drivers of the servers in tests/races. */
+/** Node.js with the drivers of the servers in tests/fixtures/races. */
 export const standIn: StandIn = {
   name: 'races',
   base: SERVERS,

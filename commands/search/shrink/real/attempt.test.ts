@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { History } from '../../../../src/history/history.js';
-import { planRun, runInMemory } from '../../../../tests/implied-target.js';
+import { planRun, runInMemory } from '../../../../tests/support/implied-target.js';
 import type { Round } from '../../../../runner/store/rounds.js';
 import type { StoredResults } from '../../../../runner/store/schema.js';
 import { endingAt, firstProof, headlineName, shows } from './finding.js';

@@ -1,0 +1,100 @@
+import { join } from 'node:path';
+import { describe, it, type ExpectStatic } from 'vitest';
+import { EXIT } from '../../src/errors.js';
+import { faultline, scratchFolder } from '../support/command.js';
+import { CORRECT, LIBERTIES, SLIPS, type Expected, type Slip } from '../fixtures/slips/table.js';
+
+type Form = 'adapter' | 'client file';
+
+const SERVER = join(import.meta.dirname, '../fixtures/slips/server.mjs');
+const FORMS: readonly Form[] = ['adapter', 'client file'];
+const { folder, file } = scratchFolder();
+let fileCount = 0;
+
+/** The same functions serve as a client file and, behind `defineSystem`, as an adapter. */
+function argumentsFor(form: Form, slip: Slip, moods: readonly string[]): readonly string[] {
+  const { connect, read, write, cas } = { ...CORRECT, ...slip };
+  const client = file(
+    `client${fileCount++}.mjs`,
+    `import { failed } from 'faultline';
+    import { AsyncLocalStorage } from 'node:async_hooks';
+    const unseen = AsyncLocalStorage.snapshot();
+    async function ask({ host, port, isUnseen }, method, key, body, signal) {
+      const send = () => fetch('http://' + host + ':' + port + '/' + key, { method, body, signal });
+      return isUnseen ? unseen(send) : send();
+    }
+    const timeout = (ms) => AbortSignal.timeout(ms);
+    async function sure(response) {
+      if (!response.ok) throw new Error('status ' + response.status);
+      return response.text();
+    }
+    export function connect({ host, port }) { ${connect} }
+    export async function read(db, key) { ${read} }
+    export async function write(db, key, value) { ${write} }
+    export async function cas(db, key, from, to) { ${cas} }`,
+  );
+  const adapter = file(
+    `adapter${fileCount++}.mjs`,
+    `import { defineSystem } from 'faultline';
+    import * as file from ${JSON.stringify(client)};
+    export default defineSystem({
+      name: 'slips',
+      workloads: ['register'],
+      nodes: 1,
+      recoveryMs: 3000,
+      start(node) {
+        const { host, port } = node.listen('client');
+        return [process.execPath, ${JSON.stringify(SERVER)}, host, String(port), '${moods.join()}'];
+      },
+      client: {
+        connect: ({ node }) => file.connect(node.endpoint('client')),
+        operations: {
+          read: (db, { key }) => file.read(db, key),
+          write: (db, { key, value }) => file.write(db, key, value),
+          cas: (db, { key, value: [from, to] }) => file.cas(db, key, from, to),
+        },
+      },
+    });`,
+  );
+  return ['--plugin', adapter, ...(form === 'adapter' ? [] : ['--client', client])];
+}
+
+function test(form: Form, slip: Slip, ...bugs: readonly string[]) {
+  const options = ['--nemesis', 'none', '--time', '1s', '--rate', '300', '--seed', '1'];
+  const results = ['--results', join(folder, `results${fileCount++}`)];
+  return faultline('test', ...argumentsFor(form, slip, [slip.mood ?? 'calm', ...bugs]), ...options, ...results);
+}
+
+async function expectNoAccusation(expect: ExpectStatic, form: Form, slip: Slip, expected: Expected): Promise<void> {
+  const { exitCode, stderr } = await test(form, slip);
+  if (typeof expected === 'string') return expect(exitCode, stderr).toBe(EXIT[expected]);
+  expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(expected);
+  expect(exitCode, stderr).toBe(EXIT.usage);
+}
+
+function describeSlip(form: Form, slip: Slip): void {
+  const expected = (form === 'adapter' ? slip.adapter : undefined) ?? slip.expected;
+  const tierOf = (isLong: boolean) => ({ timeout: 60_000, ...(isLong && { tags: 'long' }) });
+  it(`${slip.name}, and accuses no correct server`, tierOf(slip.isLong === true), ({ expect }) =>
+    expectNoAccusation(expect, form, slip, expected),
+  );
+  // A client whose mistake is named tests nothing.
+  if (typeof expected !== 'string') return;
+  it(`${slip.name}, and finds lost writes`, tierOf(!SLIPS.slice(0, 3).includes(slip)), async ({ expect }) => {
+    const { exitCode, stderr } = await test(form, slip, 'loses');
+    expect(exitCode, stderr).toBe(EXIT.invalid);
+  });
+}
+
+describe.concurrent.each(FORMS)('the %s', (form) => {
+  for (const slip of SLIPS) describeSlip(form, slip);
+});
+
+describe.concurrent('an adapter that takes a liberty', () => {
+  for (const liberty of LIBERTIES) describeSlip('adapter', liberty);
+});
+
+it("leaves it to the load of an adapter to prove a bug that shows in the trial's first read", async ({ expect }) => {
+  const { exitCode, stderr } = await test('adapter', { name: 'none', expected: 'valid' }, 'invents');
+  expect(exitCode, stderr).toBe(EXIT.invalid);
+});
