@@ -26,7 +26,9 @@ export function initialStates(model: string, operations: readonly Operation[]): 
   return [...common.slice(0, MAX_STATES), ...ofEachKey];
 }
 
-/** How each key may have begun. Unless the history as a whole shows old data, that can only be the model's own state. */
+/**
+ * How each key may have begun. Unless the history as a whole shows old data, that can only be the model's own state.
+ */
 export function startsByKey(model: string, operations: readonly Operation[]): ReadonlyMap<unknown, Surplus> {
   const all = operations.flatMap((operation) => accessesOf(operation, model));
   const keys = [...groupBy(all, ({ key }) => key)].map(([key, accesses]) => {
