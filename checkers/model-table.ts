@@ -5,6 +5,7 @@ import {
   type CheckResult,
   type Operation,
   type OpTable,
+  type ReadsAndWrites,
   type Workload,
 } from '../src/internal.js';
 import { checkHistory } from './check-history.js';
@@ -41,7 +42,9 @@ export interface Guarantee {
 }
 
 /** A kind of object, with its own guarantee and the promises that a system may make in its place. */
-export interface ModelRow extends Guarantee, Pick<Workload, 'name' | 'description' | 'operations' | 'readOnly'> {
+export interface ModelRow extends Guarantee, Pick<AnyModel, 'name' | 'description' | 'operations'> {
+  /** The operations of the plug-in's workload that the row stands for. */
+  readonly declared?: ReadsAndWrites;
   /** By name, the strongest first. */
   readonly promises: Readonly<Record<string, Guarantee>>;
   /** The names of other checkers that a workload keeps under each of the promises. */

@@ -1,6 +1,7 @@
 /** The interface of the package: what the manual shows, and the types that it needs. */
 export { defineAdmin, type Admin, type AdminCall } from './plugin/admin.js';
-export { defineChecker, defineWorkload } from './plugin/define.js';
+export { defineWorkload, type WorkloadDraft } from './plugin/define-workload.js';
+export { defineChecker } from './plugin/define.js';
 export { defineClient, type CallOf, type ClientParts } from './plugin/define-client.js';
 export { defineCluster, type ClusterContext, type ClusterDraft, type ClusterParts } from './plugin/define-cluster.js';
 export { defineDatabase } from './plugin/define-database.js';
@@ -35,6 +36,7 @@ export type * from './plugin/history-map.js';
 export type { Database, DatabaseDraft } from './plugin/known-database.js';
 export type { ModelOp, SequentialModel } from './plugin/model.js';
 export type { Nemesis } from './plugin/nemesis.js';
+export type { WorkloadOperation } from './plugin/operation.js';
 export type { ClientAdapter, GroupStatus, Members, NodeStatus, Run, System } from './plugin/system.js';
 export type { Workload } from './plugin/workload.js';
 export type { Random } from './random/random.js';

@@ -58,7 +58,7 @@ export {
   isTransaction,
   stepsOf,
   writtenValue,
-  type ReadOnlyOperations,
+  type ReadsAndWrites,
 } from './history/changes.js';
 export { commonestErrorOf } from './history/commonest-error-of.js';
 export * from './history/commonest-error.js';
@@ -188,7 +188,8 @@ export {
 } from './plugin/define-model.js';
 export { defineNemesis, type FaultKind, type NemesisDraft, type StartedFault } from './plugin/define-nemesis.js';
 export { defineSystem, type CommandLine, type SystemDraft } from './plugin/define-system.js';
-export { defineChecker, defineWorkload } from './plugin/define.js';
+export { defineWorkload, type WorkloadDraft } from './plugin/define-workload.js';
+export { defineChecker } from './plugin/define.js';
 export type { Fault } from './plugin/fault-lifecycle.js';
 export { bearable } from './plugin/fault-limits.js';
 export {
@@ -225,6 +226,7 @@ export { onSocketWrite } from './plugin/socket-writes.js';
 export * from './plugin/system.js';
 export { isTrialKey } from './plugin/trial-key.js';
 export * from './plugin/who-leads.js';
+export * from './plugin/operation.js';
 export * from './plugin/workload.js';
 export * from './random/random.js';
 export { hide } from './secrets/hide.js';

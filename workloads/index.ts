@@ -1,5 +1,5 @@
 /** The built-in workloads. */
-import type { OperationForm, Workload } from '../src/internal.js';
+import { requiredIn, type OperationForm, type Workload, type WorkloadOperation } from '../src/internal.js';
 import { appendWorkload } from './append/index.js';
 import { bankWorkload } from './bank/index.js';
 import { consensusWorkload } from './consensus/index.js';
@@ -43,33 +43,32 @@ const USUAL_NAMES = 'read write cas append add acquire release propose enqueue d
  * for the load. Names such as `bank` are common in plug-ins, so their namesakes pass nothing on.
  */
 export function withDefaults(workload: Workload): Workload {
-  const names = Object.keys(workload.operations);
   const {
     rate: _,
     concurrency: __,
     takesSpareClients: ___,
     ...original
   }: Partial<Workload> = WORKLOADS.find(
-    ({ name, operations, optional = [], onlyIfGrouped = false }) =>
-      name === workload.name &&
-      !onlyIfGrouped &&
-      Object.keys(operations).every((f) => names.includes(f) || optional.includes(f)),
+    ({ name, operations, onlyIfGrouped = false }) =>
+      name === workload.name && !onlyIfGrouped && requiredIn(operations).every((f) => f in workload.operations),
   ) ?? {};
-  const forms = names.map((f) => {
-    const form = workload.forms?.[f] ?? original.forms?.[f] ?? usualForm(f);
-    const isOwn = !USUAL_NAMES.includes(f) && original.operations?.[f] === undefined;
-    return [f, isOwn ? { mayBeRejected: true, ...form } : form] as const;
+  const operations = Object.entries(workload.operations).map(([f, operation]) => {
+    const namesake = original.operations?.[f];
+    const hasForm = Object.keys(formOf(operation)).length > 0;
+    const inherited = hasForm ? {} : namesake === undefined ? usualForm(f) : formOf(namesake);
+    const isOwn = namesake === undefined && !USUAL_NAMES.includes(f);
+    return [f, { ...(isOwn && { mayBeRejected: true }), ...inherited, ...operation }] as const;
   });
-  // A workload may be an instance of a class, whose methods and getters a spread would lose.
-  const { name, description, operations, checkers, optional = [] } = workload;
-  const methods = { generator: workload.generator.bind(workload), final: workload.final.bind(workload) };
-  const required = { name, description, operations, checkers, optional, ...methods };
-  return { ...original, ...workload, ...required, forms: Object.fromEntries(forms) };
+  return { ...original, ...workload, operations: Object.fromEntries(operations) };
 }
 
 /** Results are not converted, because a plug-in's `read` may return anything. */
 function usualForm(f: string): OperationForm {
   const lender = USUAL_NAMES.includes(f) ? WORKLOADS.find(({ operations }) => f in operations) : undefined;
-  const { result: _, ...form } = lender?.forms?.[f] ?? {};
+  const { result: _, ...form } = formOf(lender?.operations[f] ?? {});
   return f === 'write' ? { ...form, result: 'ignored' } : form;
+}
+
+function formOf({ meaning: _, optional: __, readOnly: ___, ...form }: Partial<WorkloadOperation>): OperationForm {
+  return form;
 }

@@ -3,11 +3,13 @@ import {
   defineWorkload,
   gen,
   History,
+  requiredIn,
   type Key,
   type Op,
   type Run,
   type Verdict,
   type Workload,
+  type WorkloadDraft,
 } from '../src/internal.js';
 import { checkerOf } from '../runner/registry/built-ins.js';
 import { withDefaults, WORKLOADS } from './index.js';
@@ -217,7 +219,7 @@ describe('the lock workload', () => {
 
 describe("a plug-in's workload", () => {
   const [register] = WORKLOADS as [Workload];
-  const plugIn = (name: string, ...operations: string[]): Workload => ({
+  const plugIn = (name: string, ...operations: string[]): WorkloadDraft => ({
     name,
     description: '',
     operations: Object.fromEntries(operations.map((f) => [f, ''])),
@@ -226,11 +228,13 @@ describe("a plug-in's workload", () => {
     checkers: register.checkers,
   });
 
+  const registered = (draft: WorkloadDraft): Workload => withDefaults(defineWorkload(draft));
+
   it('is called as the names of its operations imply, and its results are not converted', () => {
-    const { forms, trial } = withDefaults(plugIn('documents', 'read', 'write', 'cas', 'append', 'move'));
+    const { operations, trial } = registered(plugIn('documents', 'read', 'write', 'cas', 'append', 'move'));
     expect(trial).toBeUndefined();
-    expect(forms).toMatchObject({ cas: { parameters: ['key', 'from', 'to'], refusal: 'cas-mismatch' }, move: {} });
-    expect(Object.values(forms ?? {}).map(({ result }) => result)).toEqual([
+    expect(operations).toMatchObject({ cas: { parameters: ['key', 'from', 'to'], refusal: 'cas-mismatch' }, move: {} });
+    expect(Object.values(operations).map(({ result }) => result)).toEqual([
       undefined,
       'ignored',
       undefined,
@@ -244,7 +248,7 @@ describe("a plug-in's workload", () => {
       readonly #done = gen.fromArray([]);
       name = 'register';
       description = '';
-      checkers = [];
+      checkers = register.checkers;
       get operations() {
         return register.operations;
       }
@@ -256,21 +260,46 @@ describe("a plug-in's workload", () => {
       }
     }
     const mine = new Mine();
-    const workload = withDefaults(mine);
+    const workload = registered(mine);
     expect(workload.generator({} as never)).toBe(mine.generator());
     expect(workload.final({} as never, [])).toBe(mine.final());
   });
 
   it('inherits from the built-in one that it replaces, if it has its operations', () => {
-    const variant = withDefaults(plugIn('register', 'read', 'write'));
-    expect(variant).toMatchObject({ trial: register.trial, forms: { read: { result: 'number' } }, optional: [] });
-    expect(withDefaults(plugIn('register', 'read', 'enroll')).trial).toBeUndefined();
+    const variant = registered(plugIn('register', 'read', 'write'));
+    expect(variant).toMatchObject({ trial: register.trial, operations: { read: { result: 'number' } } });
+    expect(requiredIn(registered(plugIn('register', 'read', 'write', 'cas')).operations)).toContain('cas');
+    expect(registered(plugIn('register', 'read', 'enroll')).trial).toBeUndefined();
   });
 
-  it.each<[Partial<Workload>, string]>([
+  it('keeps the form that it gives an operation with a usual name', () => {
+    const cas = { meaning: '', statuses: { 400: 'result' } } as const;
+    expect(registered({ ...plugIn('mine'), operations: { cas } }).operations).toEqual({ cas });
+  });
+
+  it('gets the same records from strings, `readOnly` and `forms`, also when it is defined again', () => {
+    const operations = {
+      read: { meaning: 'takes it', readOnly: false },
+      peek: { meaning: 'shows it', readOnly: true, parameters: ['key'] },
+    };
+    const short = defineWorkload({
+      ...plugIn('mine'),
+      operations: { read: 'takes it', peek: 'shows it' },
+      readOnly: ['peek'],
+      forms: { peek: { parameters: ['key'] } },
+    });
+    expect(short.operations).toEqual(operations);
+    expect(defineWorkload({ ...short }).operations).toEqual(operations);
+  });
+
+  it.each<[Partial<WorkloadDraft>, string]>([
+    [{ operations: { read: { readOnly: true } as never } }, 'operations.read.meaning is missing'],
+    [{ operations: { read: { meaning: '', readonly: true } as never } }, 'Unrecognized key: "readonly"'],
+    [{ operations: { read: { meaning: '', readOnly: 'yes' as never } } }, 'expected true, false or a function'],
+    [{ operations: { read: { meaning: '', result: 'text' as never } } }, 'operations.read.result is invalid'],
     [{ checkers: [{ judges: 'saftey' } as never] }, 'judges is invalid'],
     [{ readOnly: ['raed'] }, 'readOnly is invalid: there is no operation raed'],
-    [{ readOnly: 'read' as never }, 'readOnly is invalid: expected a list of operations or a function'],
+    [{ readOnly: 'read' as never }, 'readOnly is invalid: expected a list of operations'],
     [{ forms: { get: {} } }, 'forms is invalid: there is no operation get'],
     [{ forms: { read: { result: 'text' as never } } }, 'forms.read.result is invalid'],
     [{ trial: [{ f: 'get', value: null }] }, 'trial is invalid: there is no operation get'],
@@ -281,9 +310,10 @@ describe("a plug-in's workload", () => {
 });
 
 it.each(WORKLOADS)('$name describes and tries each of its operations', (workload) => {
-  const { operations, forms = {}, trial = [] } = defineWorkload({ ...workload });
+  const { operations, trial = [] } = defineWorkload({ ...workload });
   const names = new Set(Object.keys(operations));
   // A step of the trial has one key, so `examine` tries the operations that span several.
-  const examined = Object.keys(forms).filter((f) => forms[f]?.spansPartitions === true);
-  expect([new Set(Object.keys(forms)), new Set([...trial.map(({ f }) => f), ...examined])]).toEqual([names, names]);
+  const examined = [...names].filter((f) => operations[f]?.spansPartitions === true);
+  const described = [...names].filter((f) => operations[f]?.parameters !== undefined);
+  expect([new Set(described), new Set([...trial.map(({ f }) => f), ...examined])]).toEqual([names, names]);
 });

@@ -54,8 +54,9 @@ export function workloadOf(file: AppFile, surveyOf: (run: Run) => Survey = () =>
   return {
     name: APP_WORKLOAD,
     description: `Plays the tests of ${path}.`,
-    operations: Object.fromEntries(operations.map((f) => [f, `The function ${f} of a test.`])),
-    readOnly: [READ],
+    operations: Object.fromEntries(
+      operations.map((f) => [f, { meaning: `The function ${f} of a test.`, readOnly: f === READ }]),
+    ),
     rate: RATE,
     callTimeoutMs: CALL_TIMEOUT_MS,
     concurrency: CLIENTS * Math.min(LANES.most, Math.max(LANES.least, LANES.perTest * tests.length)),

@@ -6,7 +6,7 @@ import {
   type Op,
   type Operation,
   type OpTable,
-  type ReadOnlyOperations,
+  type ReadsAndWrites,
 } from '../../src/internal.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { isTransactionModel } from '../linearizable/models/index.js';
@@ -42,7 +42,7 @@ const MAX_SEARCHED = 1000;
 export interface Subject {
   readonly model?: AnyModel | undefined;
   readonly initial?: unknown;
-  readonly readOnly?: ReadOnlyOperations | undefined;
+  readonly declared?: ReadsAndWrites | undefined;
   readonly ignores?: RegExp | undefined;
   /** Set if records were left out of the history, which may have been its writes. */
   readonly isPartial?: boolean | undefined;
@@ -108,10 +108,10 @@ function holdsOrThrows(test: () => boolean): boolean {
 }
 
 /** Without a specification, a read has seen a write if it finds data. */
-function witnessByName({ model, readOnly }: Subject): Witness {
+function witnessByName({ model, declared }: Subject): Witness {
   const mayHaveSteps = model === undefined || isTransactionModel(model.name);
   const isWrite = (invoke: Op): boolean => {
-    if (readOnly !== undefined) return changesData(invoke, readOnly);
+    if (declared?.[invoke.f]?.readOnly !== undefined) return changesData(invoke, declared);
     const { f, value } = invoke;
     if (mayHaveSteps && isSteps(value)) return value.some(([step]) => !READING_STEPS.includes(step));
     return !NO_WRITES.includes(f);

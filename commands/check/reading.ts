@@ -87,10 +87,10 @@ export async function judgeAs(
   const options = { ...limits, deadline, ...(initial !== undefined && { initial }) };
   const check = () =>
     (checkTable?.(table, options) ?? byEvents?.checkEvents(checkers, events, table, options)) as Promise<CheckResult>;
-  const { readOnly, ignores } = row;
+  const { declared, ignores } = row;
   const isPartial = (history.mapping?.mapper.origins.skipped ?? 0) > 0;
   const leavesOutFailed = byEvents === undefined && row.transactions === undefined && row.sequential !== undefined;
-  return runAsync(weighed({ table, models, initial, readOnly, ignores, isPartial, leavesOutFailed }, deadline, check));
+  return runAsync(weighed({ table, models, initial, declared, ignores, isPartial, leavesOutFailed }, deadline, check));
 }
 
 /** Throws a usage error if the values, the operations or the initial state do not fit the model. */

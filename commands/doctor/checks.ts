@@ -36,7 +36,7 @@ export async function checkOperations(trial: DoctorTrial, workload: Workload): P
   const completions = await trial.perform({ count: OPERATIONS });
   const known = trial.run.system.client.operations;
   const required = Object.keys(workload.operations)
-    .filter((f) => workload.optional?.includes(f) !== true || known?.includes(f) !== false)
+    .filter((f) => workload.operations[f]?.optional !== true || known?.includes(f) !== false)
     // An operation that only the final phase uses is covered by `checkAnswers`.
     .filter((f) => completions.length === 0 || completions.some((op) => op.f === f));
   const successes = (f: string): number => completions.filter((op) => op.f === f && op.type === 'ok').length;
@@ -116,7 +116,7 @@ export async function checkTimeouts(trial: DoctorTrial, workload: Workload): Pro
 }
 
 function doubtOf({ run }: DoctorTrial, unanswered: readonly Op[], refusal: string | undefined): DoctorFinding {
-  const changes = unanswered.filter((op) => changesData(op) && changesData(op, run.system.client.readOnly));
+  const changes = unanswered.filter((op) => changesData(op) && run.system.client.readOnly?.includes(op.f) !== true);
   const answered = unanswered.find(({ type }) => type === 'ok');
   if (answered !== undefined) {
     return failure(

@@ -59,9 +59,9 @@ class OptionalTrial {
     private readonly signal: AbortSignal,
   ) {
     this.#operations = {
-      has: (f) => names.includes(f) || workload.optional?.includes(f) !== true,
-      formOf: (f) => workload.forms?.[f] ?? {},
-      isWrite: (call) => changesData(call, workload.readOnly),
+      has: (f) => names.includes(f) || workload.operations[f]?.optional !== true,
+      formOf: (f) => workload.operations[f] ?? {},
+      isWrite: (call) => changesData(call, workload.operations),
     };
     // The other checks cover the plain reads.
     const isNeeded = (step: TrialStep): boolean => step.needs !== undefined || this.#operations.isWrite(step);

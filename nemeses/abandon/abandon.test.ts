@@ -85,7 +85,7 @@ describe('in virtual time', () => {
     ['reads', { f: 'read', value: null }],
     ['calls that take data out', { f: 'dequeue', value: null }],
   ])('spares %s, and then has no effect', async (_, call) => {
-    const { abandoned, end } = await play(20, 5, call, { forms: { dequeue: { result: 'number' } } });
+    const { abandoned, end } = await play(20, 5, call, { operations: { dequeue: { meaning: '', result: 'number' } } });
     expect([abandoned, end.effect.observed]).toEqual([[], false]);
   });
 

@@ -164,10 +164,10 @@ export class Impatience implements Disposable {
 }
 
 /** A call that takes data out, such as a dequeue, is spared. Each one with an unknown outcome would excuse a loss. */
-function mayBeAbandoned(call: Call, { readOnly, forms }: Run): boolean {
-  const result = forms?.[call.f]?.result;
+function mayBeAbandoned(call: Call, { operations }: Run): boolean {
+  const result = operations?.[call.f]?.result;
   const takesData = call.value === null && (result === 'number' || result === 'list');
-  return changesData(call, readOnly) && !takesData;
+  return changesData(call, operations) && !takesData;
 }
 
 function medianLatencyNs(samples: readonly Sample[]): number {

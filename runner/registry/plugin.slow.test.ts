@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { Node } from '../../src/control/cluster.js';
 import type { Run } from '../../src/plugin/system.js';
 import { realClock } from '../../src/time/clock.js';
-import { defineWorkload } from '../../src/plugin/define.js';
+import { defineWorkload } from '../../src/plugin/define-workload.js';
 import { defineSystem, type SystemDraft } from '../../src/plugin/define-system.js';
 import { kindOf } from '../../src/plugin/kinds.js';
 import { loadPlugin } from './load.js';

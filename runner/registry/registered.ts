@@ -1,5 +1,6 @@
 import { COMMON_CHECKERS, type CheckerFactory } from '../../checkers/index.js';
 import { FaultlineError } from '../../src/errors.js';
+import { meaningsOf } from '../../src/plugin/operation.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { withDefaults } from '../../workloads/index.js';
 import { bugCatalogues } from './bug-catalogues.js';
@@ -7,7 +8,7 @@ import { checkers, clusters, databases, nemeses, systems, workloads } from './bu
 import type { PluginKind } from '../../src/plugin/kinds.js';
 import { loadPlugin } from './load.js';
 import { pluginFiles } from '../shared/plugin-files.js';
-import { fileModels, promisesOf } from './models.js';
+import { fileModels, promisesOf, type ModelRow } from './models.js';
 
 export type PartNames = { readonly [Kind in PluginKind]?: readonly string[] };
 
@@ -31,7 +32,7 @@ export async function usePlugins(names: readonly string[]): Promise<void> {
     const brought = await loadPlugin(name);
     for (const { kind, thing } of brought) {
       register(kind, thing, name);
-      if (kind === 'workload') fileModels[thing.name] = { ...thing, promises: promisesOf(thing) };
+      if (kind === 'workload') fileModels[thing.name] = modelRowOf(thing);
     }
     (brought.length > 0 ? loaded : clientFiles).add(name);
   }
@@ -67,6 +68,11 @@ export function replacedParts(): readonly string[] {
   return [...parts]
     .filter(([, { replaces }]) => replaces)
     .map(([label, { plugin }]) => `the ${label} of ${plugin} replaces the built-in one`);
+}
+
+function modelRowOf(workload: Workload): ModelRow {
+  const { operations } = workload;
+  return { ...workload, operations: meaningsOf(operations), declared: operations, promises: promisesOf(workload) };
 }
 
 /** Writable views of the registry's tables. */

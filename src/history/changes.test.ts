@@ -21,10 +21,14 @@ it.each<[string, unknown, boolean]>([
 });
 
 it('lets a workload overrule the names', () => {
-  const ask = (f: string): boolean => changesData({ f, value: null }, ['balance']);
-  expect(['balance', 'transfer', 'read'].map(ask)).toEqual([false, true, true]);
+  const declared = { balance: { readOnly: true }, transfer: {}, read: { readOnly: false }, readReplica: {} };
+  const ask = (f: string): boolean => changesData({ f, value: null }, declared);
+  expect(Object.keys(declared).map(ask)).toEqual([false, true, true, false]);
   const isZero = ({ value }: { value: unknown }): boolean => value === 0;
-  expect([0, 5].map((value) => changesData({ f: 'transfer', value }, isZero))).toEqual([false, true]);
+  expect([0, 5].map((value) => changesData({ f: 'transfer', value }, { transfer: { readOnly: isZero } }))).toEqual([
+    false,
+    true,
+  ]);
 });
 
 it('believes what an event has recorded', () => {

@@ -13,17 +13,21 @@ export function isTransaction(f: string): boolean {
 /** One step of a transaction, such as `['r', 'x', null]` or `['append', 'x', 5]`. */
 export type TransactionStep = readonly [f: string, key: Key, value: unknown];
 
-/** The operations that change nothing: their names, or a function that tells them by their argument. */
-export type ReadOnlyOperations = readonly string[] | ((call: Pick<Op, 'f' | 'key' | 'value'>) => boolean);
+/** Whether an operation changes nothing, or a function that tells this from each call. */
+export type ReadOnly = boolean | ((call: Pick<Op, 'f' | 'key' | 'value'>) => boolean);
+
+/** The part of a workload's operations that tells reads from writes. */
+export type ReadsAndWrites = Readonly<Record<string, { readonly readOnly?: ReadOnly }>>;
 
 /**
  * Returns whether an operation is a write, that is, whether it may change data. Unless its workload says otherwise,
- * all operations are, except reads and a transaction that only reads. For a call, pass `run.readOnly` as `declared`. A
- * recorded event already carries what its workload said.
+ * all operations are, except reads and a transaction that only reads. For a call, pass `run.operations` as `declared`.
+ * A recorded event already carries what its workload said.
  */
-export function changesData(op: Pick<Op, 'f' | 'key' | 'value' | 'readOnly'>, declared?: ReadOnlyOperations): boolean {
-  if (declared !== undefined) return !(typeof declared === 'function' ? declared(op) : declared.includes(op.f));
-  return !(op.readOnly ?? (op.f === 'read' || op.f === READ_REPLICA || stepsOf(op)?.every(isReadStep)));
+export function changesData(op: Pick<Op, 'f' | 'key' | 'value' | 'readOnly'>, declared?: ReadsAndWrites): boolean {
+  const readOnly = declared?.[op.f]?.readOnly ?? op.readOnly;
+  if (readOnly !== undefined) return !(typeof readOnly === 'function' ? readOnly(op) : readOnly);
+  return !(op.f === 'read' || op.f === READ_REPLICA || stepsOf(op)?.every(isReadStep));
 }
 
 /** Returns the steps of a transaction, or undefined for any other operation. */

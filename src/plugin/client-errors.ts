@@ -1,7 +1,7 @@
 import { FaultlineError, messageOf } from '../errors.js';
 import { asRefusal } from '../history/answered.js';
 import type { OpError } from '../history/op.js';
-import type { KnownForm } from './system.js';
+import type { OperationForm } from './operation.js';
 
 /** The error of an operation that definitely had no effect. */
 export class Failed extends Error {
@@ -27,7 +27,7 @@ export function failed(code: string, message?: string): Error {
 }
 
 /** The error to record. It is a refusal if it has the code that a plug-in's workload gives to one. */
-export function failureOf(f: string, form: KnownForm | undefined, { error }: Failed): OpError {
+export function failureOf(f: string, form: OperationForm | undefined, { error }: Failed): OpError {
   const isRefused = form?.mayBeRejected === true && error.code === form.refusal;
   return isRefused ? asRefusal(f, error) : error;
 }

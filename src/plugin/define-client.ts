@@ -47,7 +47,7 @@ export interface ClientParts<C, F extends string = string, Options = unknown> {
   readonly operations: { readonly [K in F]: ClientOperation<C, CallOf<K>> };
   /**
    * The operations that change nothing, so that any error counts as a definite failure. They must return a result, or
-   * null if there is no value. Defaults to the workload's `readOnly`.
+   * null if there is no value. Defaults to the workload's read-only operations.
    */
   readonly readOnly?: readonly NoInfer<F>[];
   /**
@@ -187,15 +187,14 @@ class PartedClient<C> implements Client {
   constructor(
     private readonly parts: AnyParts<C>,
     private readonly connection: C,
-    private readonly run: Pick<Run, 'system' | 'readOnly' | 'forms'>,
+    private readonly run: Pick<Run, 'system' | 'operations'>,
     private readonly worked: Set<string>,
     private readonly rules: CallRules | undefined,
   ) {}
 
   async invoke(call: Call, signal: AbortSignal): Promise<Outcome> {
     const operation = this.#operationFor(call.f);
-    const { readOnly = this.run.readOnly } = this.parts;
-    const onlyReads = !changesData(call, readOnly);
+    const onlyReads = this.parts.readOnly?.includes(call.f) ?? !changesData(call, this.run.operations);
     if (this.rules !== undefined) {
       return this.rules({
         call,
@@ -235,7 +234,7 @@ class PartedClient<C> implements Client {
 
   #outcomeOfError(call: Call, onlyReads: boolean, thrown: unknown, signal: AbortSignal): Outcome {
     const outcome = this.#meaningOfError(call, onlyReads, thrown, signal);
-    if (!isLogTransaction(this.run.forms?.[call.f], call)) return outcome;
+    if (!isLogTransaction(this.run.operations?.[call.f], call)) return outcome;
     return withPartialResults(this.#nameOf(call), call, outcome, partialIn(thrown));
   }
 
@@ -245,7 +244,7 @@ class PartedClient<C> implements Client {
 
   /** An error gives `fail` only if the call is certain to have had no effect, and `info` otherwise. */
   #meaningOfError({ f }: Call, onlyReads: boolean, thrown: unknown, signal: AbortSignal): Outcome {
-    if (thrown instanceof Failed) return { type: 'fail', error: failureOf(f, this.run.forms?.[f], thrown) };
+    if (thrown instanceof Failed) return { type: 'fail', error: failureOf(f, this.run.operations?.[f], thrown) };
     if (thrown instanceof BadFailure)
       return { type: 'info', error: { code: 'bad-outcome', message: messageWithPlace(thrown) } };
     if (looksLikeTypo(thrown) && !this.worked.has(f)) throw typo(this.run.system.name, f, thrown);
@@ -259,7 +258,7 @@ class PartedClient<C> implements Client {
     const system = this.run.system.name;
     if (f === 'cas' && result === false) return { type: 'fail', error: { code: 'cas-mismatch' } };
     if (this.#ignoresResult(call)) return { type: 'ok', value: call.value };
-    const form = this.run.forms?.[f];
+    const form = this.run.operations?.[f];
     if (isLogTransaction(form, call)) return transactionOutcome(this.#nameOf(call), call, result);
     const kind = form?.result;
     if (isLogResult(kind)) return { type: 'ok', value: logResult(kind, this.#nameOf(call), result) };
@@ -276,7 +275,7 @@ class PartedClient<C> implements Client {
   /** Whether the history repeats the call's own value, whatever the operation returns. */
   #ignoresResult(call: Call): boolean {
     if (ECHOES.has(call.f)) return true;
-    return this.run.forms?.[call.f]?.result === 'ignored' && !changesData(call, this.run.readOnly);
+    return this.run.operations?.[call.f]?.result === 'ignored' && !changesData(call, this.run.operations);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

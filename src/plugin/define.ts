@@ -4,11 +4,10 @@ import { FaultlineError } from '../errors.js';
 import { capitalized } from '../text.js';
 import { isAdmin } from './admin.js';
 import type { Checker } from './checker.js';
-import type { Workload } from './workload.js';
 import { marked, type PluginKind, type PluginKinds } from './kinds.js';
 import { LOG_PATTERN_FIELDS } from './log-patterns.js';
 
-const NAME = z
+export const NAME = z
   .string()
   .regex(/^[a-z][a-z0-9-]{0,39}$/, 'expected at most 40 lowercase letters, digits and hyphens, starting with a letter');
 export const METHOD = z.custom((value) => typeof value === 'function', 'expected a function');
@@ -17,7 +16,7 @@ export const isPowerAnswer = (value: unknown): value is true | string =>
 export const POWER_HINT =
   'Use true if acknowledged writes survive a power failure. Otherwise give the reason and its cure, ' +
   'as in "it syncs once a second; set sync=always".';
-const TEXTS = z.array(z.string());
+export const TEXTS = z.array(z.string());
 const SPAN = z
   .number('expected a positive number of milliseconds')
   .positive('expected a positive number of milliseconds')
@@ -53,25 +52,8 @@ const TIER_HINTS = z.looseObject({
   portVariables: TEXTS.optional(),
 });
 const NAMED = z.record(z.string(), z.string());
-const FORM = z
-  .strictObject({
-    parameters: TEXTS,
-    keyless: z.boolean(),
-    synonyms: TEXTS,
-    result: z.enum(['number', 'list', 'unordered', 'identifier', 'offset', 'records', 'ignored']),
-    follows: z.string(),
-    atPrimary: z.boolean(),
-    isName: z.boolean(),
-    spansPartitions: z.boolean(),
-    callTimeoutMs: z.number().positive(),
-    mayNotWait: z.literal([true, false, 'if-unanswered']),
-    refusal: z.string(),
-    mayBeRejected: z.boolean(),
-    statuses: z.record(z.string(), z.enum(['nothing', 'result'])),
-  })
-  .partial();
 
-const JUDGES = z.enum(['safety', 'liveness', 'coverage']);
+export const JUDGES = z.enum(['safety', 'liveness', 'coverage']);
 
 /** The fields that are validated at run time for each kind of plug-in. The rest is left to the type checker. */
 const SHAPES = {
@@ -112,45 +94,6 @@ const SHAPES = {
     .refine(({ survivesOneLoss, settled }) => survivesOneLoss !== true || settled !== undefined, {
       path: ['survivesOneLoss'],
       error: 'it needs settled',
-    }),
-  workload: z
-    .looseObject({
-      name: NAME,
-      description: z.string(),
-      operations: NAMED,
-      generator: METHOD,
-      final: METHOD,
-      audits: z.boolean().optional(),
-      checkers: z.array(z.looseObject({ judges: JUDGES.optional() })).min(1),
-      readOnly: z
-        .custom(
-          (value) => z.union([TEXTS, METHOD]).safeParse(value).success,
-          'expected a list of operations or a function',
-        )
-        .optional(),
-      concurrency: z.int().min(1).optional(),
-      parts: TEXTS.optional(),
-      statements: TEXTS.optional(),
-      together: z.int().min(1).optional(),
-      takesSpareClients: z.boolean().optional(),
-      clientsPerGroup: z.int().min(1).optional(),
-      rate: z.number().min(0).optional(),
-      forms: z.record(z.string(), FORM).optional(),
-      fixedKeys: TEXTS.optional(),
-      trial: z
-        .array(z.looseObject({ f: z.string(), value: z.json(), expected: z.array(z.json()).min(1).optional() }))
-        .optional(),
-    })
-    .superRefine(({ operations, readOnly, forms = {}, trial = [] }, context) => {
-      const named = {
-        readOnly: Array.isArray(readOnly) ? readOnly : [],
-        forms: Object.keys(forms),
-        trial: trial.map(({ f }) => f),
-      };
-      for (const [field, names] of Object.entries(named))
-        for (const f of names)
-          if (!(f in operations))
-            context.addIssue({ code: 'custom', path: [field], message: `there is no operation ${f}` });
     }),
   nemesis: z.looseObject({
     name: NAME,
@@ -205,7 +148,7 @@ const SHAPES = {
     inspect: METHOD,
     system: METHOD,
   }),
-} satisfies Record<PluginKind, z.ZodType>;
+} satisfies Partial<Record<PluginKind, z.ZodType>>;
 
 /** The hint to show when a field is missing or invalid. */
 const REMEDIES: Readonly<Record<string, string>> = {
@@ -224,16 +167,13 @@ const REMEDIES: Readonly<Record<string, string>> = {
   'database.inspect()': 'Return { summary, settings }: one sentence for the user, and JSON data for system().',
   'database.system()': 'Return { workloads: ["register"], client: defineClient({ connect, operations }) }.',
   'nemesis.create': 'Add create, or the short form start: async ({ nodes }) => ({ stop }), which injects one fault.',
+  'workload.operations':
+    'Describe each, as in operations: { put: "a value -> anything", get: { meaning: "null -> it", readOnly: true } }.',
   'workload.final': 'Add final: (run, keys) => ..., which reads every key again after healing.',
   'workload.trial': 'List calls with their correct results, as in trial: [{ f: "get", value: null, expected: [0] }].',
   'workload.checkers':
     'List at least one, as in checkers: [{ checker: "linearizable", options: { model: "register" } }].',
 };
-
-/** Defines the operations that clients perform and how they are checked. Throws FaultlineError `bad-plugin` (usage). */
-export function defineWorkload(workload: Workload): Workload {
-  return checked('workload', workload);
-}
 
 /** Defines a checker for the `checkers` list of a workload. Throws FaultlineError `bad-plugin` (usage). */
 export function defineChecker(checker: Checker): Checker {
@@ -244,7 +184,7 @@ export function defineChecker(checker: Checker): Checker {
  * Validates a definition and marks it with its kind. Throws FaultlineError `bad-plugin` (usage) with the definition's
  * name, the invalid field and a hint.
  */
-export function checked<K extends PluginKind>(kind: K, thing: PluginKinds[K]): PluginKinds[K] {
+export function checked<K extends keyof typeof SHAPES>(kind: K, thing: PluginKinds[K]): PluginKinds[K] {
   assertShape(kind, SHAPES[kind], thing);
   return marked(kind, thing);
 }

@@ -5,7 +5,7 @@ import { ABORT, asksToAbort, type LogStep } from '../history/log/transactions.js
 import type { Call, Outcome } from './client.js';
 import { badResult, logResult } from './log-results.js';
 import { show } from './show.js';
-import type { KnownForm } from './system.js';
+import type { OperationForm } from './operation.js';
 
 /** The error code of a transaction that was rolled back because its last step asked for that. */
 export const ABORTED_ON_PURPOSE = 'aborted-on-purpose';
@@ -16,7 +16,7 @@ const RESULTS = 'Return an array with the offset of each send, and { [partition]
 
 type Step = readonly unknown[];
 
-export function isLogTransaction(form: KnownForm | undefined, { f }: Call): boolean {
+export function isLogTransaction(form: OperationForm | undefined, { f }: Call): boolean {
   return form?.spansPartitions === true && f === TRANSACTION;
 }
 

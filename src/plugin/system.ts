@@ -5,7 +5,6 @@ import type { Cluster, Node } from '../control/cluster.js';
 import type { RunMatter, Simulation } from '../control/machine.js';
 import type { LinkMode } from '../control/namespaces.js';
 import type { Tier, TierDraft } from '../control/tiers.js';
-import type { ReadOnlyOperations } from '../history/changes.js';
 import type { TraitsByNemesis } from '../history/harm.js';
 import type { SteppingPlan } from '../history/holds.js';
 import type { Key, Operation } from '../history/op.js';
@@ -16,6 +15,7 @@ import type { Clock } from '../time/clock.js';
 import type { Admin } from './admin.js';
 import type { Client, ClientContext } from './client.js';
 import type { LogPatterns } from './log-patterns.js';
+import type { WorkloadOperations } from './operation.js';
 
 /** A bug that can be switched on in a bundled system, as listed by `faultline bugs`. */
 export interface BugInfo {
@@ -461,8 +461,8 @@ export interface Run<Options = unknown> {
   readonly system: System;
   /** The name of the workload. Use it, for example, to distinguish a counter's `add` from a set's. */
   readonly workload: string;
-  /** The workload's `readOnly`, if it has one. Ask with `changesData(call, run.readOnly)`. */
-  readonly readOnly?: ReadOnlyOperations | undefined;
+  /** The operations of the workload. `changesData(call, run.operations)` tells whether a call is a write. */
+  readonly operations?: WorkloadOperations | undefined;
   /**
    * The promise that the run is checked for, if it is not the workload's own guarantee. With `eventual`, a client
    * should read at its own node even if that is a replica.
@@ -488,8 +488,6 @@ export interface Run<Options = unknown> {
   readonly paces?: Readonly<Record<string, Pacing>>;
   /** The mean number of operations per second across all clients. 0 means as fast as possible. */
   readonly rate: number;
-  /** The workload's `forms`, which say what the result of each operation means. */
-  readonly forms?: Readonly<Record<string, KnownForm>> | undefined;
   /** How long an operation may take, in milliseconds. It is already multiplied by `--timeout-factor`. */
   readonly callTimeoutMs?: number;
   /** Set if `callTimeoutMs` is only the workload's default, which the client's `limits` may raise. */
@@ -546,13 +544,4 @@ export interface Disruptions {
   readonly keeps?: number;
   /** The key of the last write that was acknowledged before the latest one. */
   readonly lastWrittenKey?: Key | undefined;
-}
-
-/** The fields of an `OperationForm` that matter to every kind of client. */
-export interface KnownForm {
-  readonly result?: string;
-  readonly follows?: string;
-  readonly refusal?: string;
-  readonly mayBeRejected?: boolean;
-  readonly spansPartitions?: boolean;
 }

@@ -1,9 +1,9 @@
 import type { Generator } from '../generator/types.js';
-import type { ReadOnlyOperations } from '../history/changes.js';
 import type { History } from '../history/history.js';
 import type { Key, Op } from '../history/op.js';
 import type { CheckContext, Checker } from './checker.js';
 import type { Director } from './director.js';
+import type { WorkloadOperations } from './operation.js';
 import type { Run } from './system.js';
 
 /** The promise that reads may lag, but that in the end all nodes agree on everything that was acknowledged. */
@@ -16,15 +16,8 @@ export type CheckerRef = Checker | { readonly checker: string; readonly options?
 export interface Workload {
   readonly name: string;
   readonly description: string;
-  /** The workload's operations, each with a description of its argument and result for the reference. */
-  readonly operations: Readonly<Record<string, string>>;
-  /** The operations that are skipped if the client does not support them. */
-  readonly optional?: readonly string[];
-  /**
-   * The operations that change nothing. They may go to replicas, and rounds and reports count all others as writes.
-   * Defaults to `read`, and a `txn` whose steps only read.
-   */
-  readonly readOnly?: ReadOnlyOperations;
+  /** What each operation means, whether a client must have it, and how a client file implements it. */
+  readonly operations: WorkloadOperations;
   /** Returns an endless, unpaced generator for the load phase. The runner applies the rate and the time limit. */
   generator(run: Run): Generator;
   /**
@@ -48,8 +41,6 @@ export interface Workload {
   readonly checkers: readonly CheckerRef[];
   /** Set if its checkers already show the simplest violation, so that the run looks for none without faults. */
   readonly choosesExamples?: boolean;
-  /** How a client file implements each operation. By default, it is called with the key and the value. */
-  readonly forms?: Readonly<Record<string, OperationForm>>;
   /**
    * Calls on one fresh key that every correct client passes. A client file is tried with them at every node before the
    * load. The trial ends at the first optional operation that the client lacks.
@@ -124,50 +115,6 @@ export interface ComingFault {
   readonly isFirst: boolean;
   /** Set in a replay, whose faults do not wait: when the call will come, in nanoseconds on the run's clock. */
   readonly atNs?: number;
-}
-
-/** How a client file's function for one operation is called, and what its result means. */
-export interface OperationForm {
-  /** The names of the parameters after `db`. With more than two, the elements of the value follow the key. */
-  readonly parameters?: readonly string[];
-  /** Set if the function gets no key, because the client's setup has created the data. */
-  readonly keyless?: boolean;
-  /** Names that users may export by mistake. */
-  readonly synonyms?: readonly string[];
-  /**
-   * Converts what a driver returns to a number or null, or to a list of numbers, which may be `unordered`. For a
-   * transaction, it applies to the reads. An `identifier` may also be bytes or a driver's own class. An `offset` and
-   * `records` are those of a log, and are converted for every kind of client. With `ignored`, the argument is recorded.
-   * By default, the result is recorded as it is.
-   */
-  readonly result?: 'number' | 'list' | 'unordered' | 'identifier' | 'offset' | 'records' | 'ignored';
-  /** Makes the result a yes or no. A no is recorded as a failure with this error code. */
-  readonly refusal?: string;
-  /**
-   * The operation that prepares this one on a connection, which is then used even if the primary has changed. If this
-   * operation is optional, its name means nothing in a file without that one.
-   */
-  readonly follows?: string;
-  /** Set if the operation is read-only, but only the primary can serve it. */
-  readonly atPrimary?: boolean;
-  /** Set if the argument names something on the server, so that it gets the run's prefix as keys do. */
-  readonly isName?: boolean;
-  /**
-   * Set for the `join` and the `txn` of a log, whose values name their partitions. Other workloads have the same names,
-   * so a client file must export both, and in the workload's group.
-   */
-  readonly spansPartitions?: boolean;
-  /** The call timeout in milliseconds if the client has this operation, unless `--call-timeout` is given. */
-  readonly callTimeoutMs?: number;
-  /** Set if the function may return while a request is under way: always, or only if the request has no answer. */
-  readonly mayNotWait?: boolean | 'if-unanswered';
-  /**
-   * Whether the service may turn the operation down with HTTP status 409, 410, 412 or 422, so that a `false` from the
-   * function is its result. That is the default, unless the operation has the name of a built-in one such as `write`.
-   */
-  readonly mayBeRejected?: boolean;
-  /** The HTTP error statuses that mean `nothing` was found, or that come with a `result`. A read's 404 is `nothing`. */
-  readonly statuses?: Readonly<Record<number, 'nothing' | 'result'>>;
 }
 
 /** One call of a workload's trial. */

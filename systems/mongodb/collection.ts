@@ -67,7 +67,7 @@ export class Collection {
 
   nodeFor(call: Call, home: Node): Node {
     if (this.sharded !== undefined) return this.sharded.routerFor(home);
-    return this.roles.select(changesData(call, this.run.readOnly) ? 'primary' : this.#concerns.readPreference, home);
+    return this.roles.select(changesData(call, this.run.operations) ? 'primary' : this.#concerns.readPreference, home);
   }
 
   perform(call: Call, node: Node, position: Position, signal: AbortSignal): Promise<unknown> {

@@ -164,7 +164,7 @@ class Router implements Disposable {
 
   async perform(call: Call, signal: AbortSignal): Promise<unknown> {
     this.asked = this.node;
-    const onlyReads = !changesData(call, this.run.readOnly);
+    const onlyReads = !changesData(call, this.run.operations);
     // A long reader would keep a PostgreSQL standby from replaying its log.
     const isLocal = this.#readsAtOwn && onlyReads && call.pauseMs === undefined;
     const session = isLocal || call.f === READ_REPLICA ? this.own : await this.writer(signal);

@@ -7,7 +7,7 @@ import { opErrorOf } from '../../src/plugin/client-errors.js';
 import type { Call, Outcome } from '../../src/plugin/client.js';
 import { isLogResult } from '../../src/plugin/log-results.js';
 import type { Run } from '../../src/plugin/system.js';
-import type { OperationForm } from '../../src/plugin/workload.js';
+import type { OperationForm } from '../../src/plugin/operation.js';
 import { isBuiltInWorkload } from '../../runner/registry/built-ins.js';
 import { doubtAboutFailure, resultOf, type Answer } from '../client-file/rules.js';
 import type { Operations } from '../client-file/trial-script.js';
@@ -40,11 +40,11 @@ export class AdapterSession implements Operations {
   }
 
   formOf(f: string): OperationForm {
-    return (this.run.forms?.[f] ?? {}) as OperationForm;
+    return this.run.operations?.[f] ?? {};
   }
 
   isWrite(call: Call): boolean {
-    return changesData(call, this.run.readOnly);
+    return changesData(call, this.run.operations);
   }
 
   /** Whether the rules know what the operation's result means. Any other is recorded as it is. */

@@ -102,8 +102,7 @@ describe('the results of a log', () => {
   });
 
   it('mean the same in an adapter', async () => {
-    const { forms, readOnly } = workloads['log'] ?? {};
-    const run = { system: { name: 'broker' }, cluster: {}, forms, readOnly } as Run;
+    const run = { system: { name: 'broker' }, cluster: {}, operations: workloads['log']?.operations } as Run;
     const operations = { send: () => undefined, assign: () => undefined, poll: () => [{ offset: '3', value: '7' }] };
     const adapter = defineClient({ connect: () => 'db', operations, routes: false });
     const client = await adapter.open({ process: 0, thread: 0, node: NODES[0] as Node }, run, within(60_000));
@@ -170,7 +169,7 @@ faultline.serve(connect=nothing, log={"send": nothing, "poll": nothing, "join": 
   ])('in %s', (kind, prefix) => {
     async function outcomeOf(txn: () => unknown, value: unknown = STEPS) {
       if (kind === 'a client file') return (await runOf({ log: { ...transactionalLog(), txn } }).open())('txn', value);
-      const run = { system: { name: 'broker' }, cluster: {}, forms: workloads['log']?.forms } as Run;
+      const run = { system: { name: 'broker' }, cluster: {}, operations: workloads['log']?.operations } as Run;
       const adapter = defineClient({ connect: () => 'db', operations: { txn }, routes: false });
       const client = await adapter.open({ process: 0, thread: 0, node: NODES[0] as Node }, run, within(60_000));
       return client.invoke({ f: 'txn', value }, within(60_000));

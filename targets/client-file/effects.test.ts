@@ -50,7 +50,7 @@ async function subjectOf(exports: Exports, workload = 'register') {
   const store = await startStore();
   const node = { name: 'n1', endpoint: () => store, start: async () => undefined } as unknown as Node;
   const run = {
-    ...{ id: 'run1', seed: 1, system, workload, forms: workloads[workload]?.forms, nemeses: [] },
+    ...{ id: 'run1', seed: 1, system, workload, operations: workloads[workload]?.operations, nemeses: [] },
     ...{ cluster: { nodes: [node], provider: 'local' }, clock: realClock(), log: () => undefined },
   } as unknown as Run;
   const end = async () => system.client.teardown?.(run);
@@ -121,7 +121,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
   extraSteps: {
     value: ['pause'],
-    observe: ({ system, run }) => system.client.pauses?.({ ...run, forms: { txn: {} } }),
+    observe: ({ system, run }) => system.client.pauses?.({ ...run, operations: { txn: { meaning: '' } } }),
     expected: true,
   },
   nodes: choice('nodes', ['db1']),

@@ -5,7 +5,7 @@
 import { messageOf, type FaultlineError } from '../../src/errors.js';
 import { isTransaction } from '../../src/history/changes.js';
 import type { Call } from '../../src/plugin/client.js';
-import type { OperationForm } from '../../src/plugin/workload.js';
+import type { OperationForm } from '../../src/plugin/operation.js';
 import { mistake } from './mistake.js';
 import { throwIfError } from './values.js';
 import { isRejection, statusError, type Watch } from './watch.js';

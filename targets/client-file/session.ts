@@ -9,7 +9,8 @@ import type { Call } from '../../src/plugin/client.js';
 import { whyUnreachable } from '../../src/plugin/reach.js';
 import { Routing } from '../../src/plugin/routing.js';
 import type { Run } from '../../src/plugin/system.js';
-import type { OperationForm, Workload } from '../../src/plugin/workload.js';
+import type { OperationForm } from '../../src/plugin/operation.js';
+import type { Workload } from '../../src/plugin/workload.js';
 import { hide } from '../../src/secrets/hide.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { heeding } from '../../src/time/within.js';
@@ -139,11 +140,11 @@ export class ClientFileSession {
   }
 
   formOf(f: string): OperationForm {
-    return this.workload.forms?.[f] ?? {};
+    return this.workload.operations[f] ?? {};
   }
 
   isWrite(call: Call): boolean {
-    return changesData(call, this.workload.readOnly);
+    return changesData(call, this.workload.operations);
   }
 
   /** The prefix keeps a run apart from earlier runs and from real data. */

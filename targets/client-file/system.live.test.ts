@@ -5,6 +5,7 @@ import { connect as dial, type AddressInfo, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ownershipOn } from '../../runner/registry/cluster-facts.js';
 import {
+  defineWorkload,
   failed,
   isRefusal,
   realClock,
@@ -158,7 +159,9 @@ describe('results', () => {
     ['register', 'cas', [true, 1, 'OK', { rowCount: 1 }, [{ affectedRows: 1 }, undefined]], 9],
     ['register', 'cas', [false, 0, '0', null, { rowCount: 0 }, { matchedCount: 0 }], 'fail'],
   ])('%s: %s returning %o is %o', (workload, f, results, expected) => {
-    const outcomes = results.map((result) => outcomeOf(workloads[workload]?.forms?.[f] ?? {}, { f, value: 9 }, result));
+    const outcomes = results.map((result) =>
+      outcomeOf(workloads[workload]?.operations[f] ?? {}, { f, value: 9 }, result),
+    );
     for (const outcome of outcomes) expect(outcome.type === 'ok' ? outcome.value : outcome.type).toEqual(expected);
   });
 
@@ -484,8 +487,8 @@ describe("an HTTP status after a plug-in's operation", () => {
   };
 
   async function callAfter(status: number | 'reset', client: keyof typeof CLIENTS, f = 'book', more = {}) {
-    const seats: Workload = { ...(workloads['lock'] as Workload), name: 'seats', operations: { [f]: '' }, forms: {} };
-    Object.assign(workloads, { seats: withDefaults({ ...seats, trial: [], ...more }) });
+    const seats = { ...(workloads['lock'] as Workload), name: 'seats', operations: { [f]: '' } };
+    Object.assign(workloads, { seats: withDefaults(defineWorkload({ ...seats, trial: [], ...more })) });
     onTestFinished(() => void Reflect.deleteProperty(workloads, 'seats'));
     const { first, call } = await runOf({ seats: { [f]: CLIENTS[client] } });
     first.refuse = () => status;

@@ -62,7 +62,7 @@ export function systemOf(file: ClientFile): DeployedSystem {
       wrongAnswerInTrial: (run) => sessionOf(run.cluster.nodes)?.wrongAnswer,
       stuckClient: (run, callMs) => inSession(run, (session) => stuckClient(suspectOf(session), callMs)),
       routes: (run) => sessionOf(run.cluster.nodes)?.routes ?? false,
-      pauses: ({ forms }) => file.pauses && Object.keys(forms ?? {}).some(isTransaction),
+      pauses: ({ operations }) => file.pauses && Object.keys(operations ?? {}).some(isTransaction),
       open: ({ node }, run, signal) =>
         inSession(run, async (session) => {
           const client = await session.unserved.track(node, () => FileClient.opened(session, node, signal));

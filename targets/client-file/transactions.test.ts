@@ -177,8 +177,8 @@ describe('a long reader', () => {
     [{ extraSteps: ['pause'] }, true],
   ])('runs with the exports %j: %s', (exports, pauses) => {
     const { client } = systemOf(readExports(FILE, { connect, txn: withoutBegin(), ...exports }));
-    expect(client.pauses?.({ forms: { txn: {} } } as unknown as Run)).toBe(pauses);
-    expect(client.pauses?.({ forms: { balances: {} } } as unknown as Run)).toBe(false);
+    expect(client.pauses?.({ operations: { txn: {} } } as unknown as Run)).toBe(pauses);
+    expect(client.pauses?.({ operations: { balances: {} } } as unknown as Run)).toBe(false);
   });
 
   it.each(['read', 'step'])('has a step for its pause, and may return one result for each %s', async (each) => {

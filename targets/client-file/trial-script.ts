@@ -1,7 +1,8 @@
 /** The calls with which a user's client is tried before the load, and what counts as their right results. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Call } from '../../src/plugin/client.js';
-import type { OperationForm, TrialStep, Workload } from '../../src/plugin/workload.js';
+import type { OperationForm } from '../../src/plugin/operation.js';
+import type { TrialStep, Workload } from '../../src/plugin/workload.js';
 import { heeding } from '../../src/time/within.js';
 
 /** What a trial knows about the operations of a client file or an adapter. */

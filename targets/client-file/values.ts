@@ -7,7 +7,7 @@ import { rangeStepsOf } from '../../src/history/ranges.js';
 import type { Call, Outcome } from '../../src/plugin/client.js';
 import { logResult } from '../../src/plugin/log-results.js';
 import { isLogTransaction, transactionOutcome } from '../../src/plugin/log-transactions.js';
-import type { OperationForm } from '../../src/plugin/workload.js';
+import type { OperationForm } from '../../src/plugin/operation.js';
 import { mistake, show } from './mistake.js';
 import { withoutPauseResult } from './pause-step.js';
 import { completedRanges } from './range-results.js';

@@ -6,7 +6,7 @@ import { promiseHooks } from 'node:v8';
 import type { Endpoint } from '../../src/control/cluster.js';
 import { neverConnected } from '../../src/plugin/client-errors.js';
 import { onSocketWrite, whenConnected } from '../../src/plugin/socket-writes.js';
-import type { OperationForm } from '../../src/plugin/workload.js';
+import type { OperationForm } from '../../src/plugin/operation.js';
 import { offAbort, onAbort } from '../../runner/shared/abort-callbacks.js';
 import { heeding } from '../../src/time/within.js';
 import { strayErrors } from '../../runner/shared/stray-errors.js';

@@ -3,7 +3,8 @@ import { distance } from 'fastest-levenshtein';
 import { DELETE_KEY } from '../../src/history/deletes.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { READ_REPLICA } from '../../src/history/replicas.js';
-import type { OperationForm, Workload } from '../../src/plugin/workload.js';
+import { requiredIn, type OperationForm } from '../../src/plugin/operation.js';
+import type { Workload } from '../../src/plugin/workload.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { isLevel, isTimeless } from '../../runner/registry/promises.js';
 import { syntaxOf } from './function-syntax.js';
@@ -75,7 +76,7 @@ function candidatesFor(exports: Exports): readonly Workload[] {
 /** One function cannot return the results of two workloads. */
 function refuseAmbiguous(flat: readonly Workload[]): void {
   for (const f of flat.flatMap(requiredBy)) {
-    const readers = flat.filter(({ forms }) => isConverted(forms?.[f]));
+    const readers = flat.filter(({ operations }) => isConverted(operations[f]));
     if (readers.length < 2) continue;
     const lines = readers.map((workload) => `export const ${workload.name} = { ${requiredBy(workload).join(', ')} };`);
     throw mistake(
@@ -93,7 +94,7 @@ function functionsOfWorkload(exports: Exports, workload: Workload): Functions {
   const members = isRecord(group) ? { ...shared, [workload.name]: undefined, ...membersOf(group) } : shared;
   refuseMisspelled(members, workload);
   const names = [...hooksOf(workload), ...Object.keys(workload.operations)];
-  const functions = functionsOf(members, names, workload.forms);
+  const functions = functionsOf(members, names, workload.operations);
   const required = [...requiredBy(workload), ...(spanning.some((f) => f in functions) ? spanning : [])];
   const missing = required.filter((f) => functions[f] === undefined);
   if (missing.length === 0) return functions;
@@ -140,7 +141,7 @@ export function resembles(key: string, name: string, synonyms = synonymsOf(name)
 }
 
 function synonymsOf(name: string): readonly string[] {
-  return SYNONYMS[name] ?? Object.values(workloads).flatMap(({ forms }) => forms?.[name]?.synonyms ?? []);
+  return SYNONYMS[name] ?? Object.values(workloads).flatMap(({ operations }) => operations[name]?.synonyms ?? []);
 }
 
 function sortedLetters(word: string): string {
@@ -148,9 +149,9 @@ function sortedLetters(word: string): string {
 }
 
 /** Picks those of the named functions that the file has, and checks each. */
-function functionsOf(members: Exports, names: readonly string[], forms: Workload['forms'] = {}): Functions {
+function functionsOf(members: Exports, names: readonly string[], operations: Workload['operations']): Functions {
   const present = names.filter((f) => members[f] !== undefined);
-  for (const f of present) checkFunction(f, members[f], forms[f]);
+  for (const f of present) checkFunction(f, members[f], operations[f]);
   return Object.fromEntries(present.map((f) => [f, members[f] as UserFunction]));
 }
 
@@ -195,21 +196,21 @@ function noOperations(exports: Exports): Error {
   );
 }
 
-function requiredBy({ operations, optional = [] }: Workload): readonly string[] {
-  return Object.keys(operations).filter((f) => !optional.includes(f));
+function requiredBy({ operations }: Workload): readonly string[] {
+  return requiredIn(operations);
 }
 
 /** The operations that count only in the workload's group, and only together. */
-function spanningIn({ operations, forms }: Workload): readonly string[] {
-  return Object.keys(operations).filter((f) => forms?.[f]?.spansPartitions === true);
+function spanningIn({ operations }: Workload): readonly string[] {
+  return Object.keys(operations).filter((f) => operations[f]?.spansPartitions === true);
 }
 
 /** The operations that show which workload a file means. A name such as `ack` says nothing by itself. */
 function tellingNames(workload: Workload): readonly string[] {
-  const { operations, optional = [], forms = {} } = workload;
+  const { operations } = workload;
   const vague = [DELETE_KEY, READ_REPLICA, ...spanningIn(workload)];
-  const isTelling = (f: string): boolean => !vague.includes(f) && forms[f]?.follows === undefined;
-  return Object.keys(operations).filter((f) => !optional.includes(f) || isTelling(f));
+  const isTelling = (f: string): boolean => !vague.includes(f) && operations[f]?.follows === undefined;
+  return Object.keys(operations).filter((f) => operations[f]?.optional !== true || isTelling(f));
 }
 
 function hooksOf({ fixedKeys }: Workload): readonly string[] {
@@ -229,6 +230,6 @@ export function signatureOf(f: string, form: OperationForm | undefined): string 
   return `${f}(${parametersOf(f, form)?.join(', ') ?? 'db, key, value'})`;
 }
 
-function signaturesOf(names: readonly string[], { forms }: Workload): string {
-  return names.map((f) => signatureOf(f, forms?.[f])).join(' and ');
+function signaturesOf(names: readonly string[], { operations }: Workload): string {
+  return names.map((f) => signatureOf(f, operations[f])).join(' and ');
 }

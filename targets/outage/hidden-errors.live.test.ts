@@ -63,7 +63,7 @@ async function runOn(test: TestContext, system: object) {
     cluster: { nodes, provider: 'local' },
     system: { name: 'store', ports: ['client'], recoveryMs: 2000, ...system },
     workload: 'register',
-    forms: registerWorkload.forms,
+    operations: registerWorkload.operations,
     concurrency: 2,
     nemeses: ['pause'],
     needs: ['pause'],

@@ -173,9 +173,9 @@ async function requireTrial({ client }: DeployedSystem, run: Run, limit: AbortSi
     const outcome = await opened.invoke(call, run.clock.within(CALL_MS, signal));
     if (outcome.type !== 'ok') throw new Error(outcome.error.message ?? outcome.error.code);
   };
-  const steps = workload.trial?.filter(({ f }) => workload.optional?.includes(f) !== true) ?? [];
-  const write = steps.find((step) => changesData(step, workload.readOnly));
-  const read = steps.find((step) => !changesData(step, workload.readOnly));
+  const steps = workload.trial?.filter(({ f }) => workload.operations[f]?.optional !== true) ?? [];
+  const write = steps.find((step) => changesData(step, workload.operations));
+  const read = steps.find((step) => !changesData(step, workload.operations));
   // Calls without keys share their data, so a value would turn up in the history. The client's setup must try those.
   if (write !== undefined && hasKeys) await requireFirst(WRITING, (signal) => perform(write, signal), run, limit);
   if (read !== undefined) await requireFirst(READING, (signal) => perform(read, signal), run, limit);

@@ -23,7 +23,6 @@ export function fileAttempt(file: FileOnTrial, place: Pick<Run, 'cluster' | 'wai
   const { tryOut, system, chosen } = file;
   const offered = [...system.workloads, ...(system.workloadsIfNamed ?? [])];
   const workload = chosen.find((name) => offered.includes(name)) ?? offered[0] ?? '';
-  const { readOnly, forms } = workloads[workload] ?? {};
   return (nodes, signal) => {
     const run: Run = {
       ...place,
@@ -35,7 +34,7 @@ export function fileAttempt(file: FileOnTrial, place: Pick<Run, 'cluster' | 'wai
       system,
       systemOptions: {},
       workload,
-      ...defined({ readOnly, forms }),
+      operations: workloads[workload]?.operations,
       concurrency: 1,
       timeMs: 0,
       rate: 0,

@@ -35,7 +35,7 @@ export async function stuckClient(suspect: Suspect, callMs: number): Promise<str
   const describe = ({ call, home }: UnservedCall, other: string): string =>
     `${suspect.name} no longer completes ${call.f} at ${labelOf(home)}, but ${other} does`;
   // A call that follows another, as `poll` follows `assign`, cannot be repeated alone.
-  const isRepeatable = ({ call }: UnservedCall): boolean => run.forms?.[call.f]?.follows === undefined;
+  const isRepeatable = ({ call }: UnservedCall): boolean => run.operations?.[call.f]?.follows === undefined;
   const failing = await unanswered(unserved.all.filter(isRepeatable), open, run, callMs);
   if (failing.length === 0) {
     const call = unserved.failingOnOldConnection;

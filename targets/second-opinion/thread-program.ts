@@ -24,11 +24,9 @@ async function succeeds(): Promise<boolean> {
     task.path === undefined ? adapter && withUsersRules(adapter) : (await loadClientFile(task.path)).system;
   if (source === undefined) return false;
   const nodes = task.cluster.nodes.map(nodeOf);
-  const { forms, readOnly } = workloads[task.run.workload] ?? {};
   const run = {
     ...task.run,
-    forms,
-    readOnly,
+    operations: workloads[task.run.workload]?.operations,
     system: { ...source, ...task.system },
     cluster: { ...task.cluster, nodes },
     clock: realClock(),

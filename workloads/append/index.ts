@@ -1,9 +1,9 @@
 import { DELETE_KEY, READ_REPLICA, type Workload } from '../../src/internal.js';
-import { DELETE_FORM, DELETE_OPERATION, deleteTrial, withDeletes } from '../shared/deletes.js';
+import { DELETE_OPERATION, deleteTrial, withDeletes } from '../shared/deletes.js';
 import { finalPhase } from '../shared/final-phase.js';
-import { REPLICA_OPERATION, replicaForm, replicaTrial } from '../shared/replicas.js';
+import { replicaOperation, replicaTrial } from '../shared/replicas.js';
 import { ONE_READS, readsAndChanges } from '../shared/rotating-keys.js';
-import { A, B, C, calls, readBack, readForm, unwritten, WRITE_FORM } from '../shared/trial.js';
+import { A, B, C, calls, readBack, readOperation, unwritten, writeOperation } from '../shared/trial.js';
 
 /**
  * Appends unique elements to lists and reads whole lists. Unlike a register, a list keeps permanent evidence of an
@@ -15,12 +15,11 @@ export const appendWorkload: Workload = {
     'Appends unique elements to several lists and reads the whole lists. ' +
     `Detects duplicated, lost and reordered elements. ${ONE_READS}`,
   operations: {
-    read: 'null -> the list, null if never written',
-    append: "an element (a 32-bit integer) -> the list's new length",
-    ...DELETE_OPERATION,
-    ...REPLICA_OPERATION,
+    read: readOperation('list', 'null -> the list, null if never written'),
+    append: writeOperation("an element (a 32-bit integer) -> the list's new length"),
+    [DELETE_KEY]: DELETE_OPERATION,
+    [READ_REPLICA]: replicaOperation('list'),
   },
-  optional: [DELETE_KEY, READ_REPLICA],
   generator: (run) =>
     withDeletes(
       run,
@@ -31,7 +30,6 @@ export const appendWorkload: Workload = {
   final: (run, keys, round) => finalPhase(run, keys, { probe: (value) => ({ f: 'append', value }) }, round),
   audits: true,
   checkers: [{ checker: 'append' }],
-  forms: { read: readForm('list'), append: WRITE_FORM, ...DELETE_FORM, ...replicaForm('list') },
   trial: [
     unwritten([]),
     ...calls('append', A, B, C),

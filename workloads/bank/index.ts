@@ -19,10 +19,20 @@ export const bankWorkload: Workload = {
     'Transfers money between accounts and reads all balances. The total must never change, which needs at least ' +
     `snapshot isolation. The client's setup opens ${OPENING}.`,
   operations: {
-    transfer: '{ from, to, amount } -> the same; fails with insufficient-funds if `from` has less than `amount`',
-    balances: 'null -> all balances, as a list or as an object by account',
+    transfer: {
+      meaning: '{ from, to, amount } -> the same; fails with insufficient-funds if `from` has less than `amount`',
+      parameters: ['{ from, to, amount }'],
+      keyless: true,
+      refusal: 'insufficient-funds',
+    },
+    balances: {
+      meaning: 'null -> all balances, as a list or as an object by account',
+      readOnly: true,
+      parameters: [],
+      keyless: true,
+      result: 'list',
+    },
   },
-  readOnly: ['balances'],
   rate: 500,
   concurrency: 6,
   generator: (run) => withLongReaders(run, transfersAndReads(), () => BALANCES),
@@ -37,10 +47,6 @@ export const bankWorkload: Workload = {
     ),
   audits: true,
   checkers: [{ checker: 'bank', options: { model: 'bank', init: OPENED } }],
-  forms: {
-    transfer: { parameters: ['{ from, to, amount }'], keyless: true, refusal: 'insufficient-funds' },
-    balances: { parameters: [], keyless: true, result: 'list' },
-  },
   // There is only one bank, so the trial must leave it as it is.
   trial: [
     showing(

@@ -18,7 +18,15 @@ export const consensusWorkload: Workload = {
   name: 'consensus',
   description:
     'Proposes unique values for keys that are decided once. All proposals for a key must return the same value.',
-  operations: { propose: 'a value (a 32-bit integer) -> the value decided for the key' },
+  operations: {
+    propose: {
+      meaning: 'a value (a 32-bit integer) -> the value decided for the key',
+      parameters: ['key', 'value'],
+      result: 'number',
+      // A proposal that lost may come back as a conflict, along with the decision.
+      statuses: { 409: 'result' },
+    },
+  },
   generator: ({ keys }) =>
     rotatingKeys({
       width: keys ?? 4,
@@ -31,8 +39,6 @@ export const consensusWorkload: Workload = {
   takesSpareClients: true,
   final: (run, keys, round) => finalPhase(run, keys, { probe: propose, look: propose(LATE), apart: true }, round),
   checkers: [{ checker: 'linearizable', options: { model: 'consensus' } }],
-  // A proposal that lost may come back as a conflict, along with the decision.
-  forms: { propose: { parameters: ['key', 'value'], result: 'number', statuses: { 409: 'result' } } },
   trial: [
     { f: 'propose', value: B, expected: [B], when: 'for a new key', hint: DECIDES },
     { f: 'propose', value: A, expected: [B], when: 'for a decided key', hint: KEEPS },

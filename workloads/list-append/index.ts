@@ -9,14 +9,17 @@ export const listAppendWorkload: Workload = {
     'Runs transactions that read and append to several lists. They must keep the isolation level that the system ' +
     'promises, by default strict serializability.',
   operations: {
-    txn:
-      `steps such as ["r", list, null] and ["append", list, 5] -> the same steps, with each read's list filled in; ` +
-      'each key has its own lists',
+    txn: {
+      meaning:
+        `steps such as ["r", list, null] and ["append", list, 5] -> the same steps, with each read's list filled in; ` +
+        'each key has its own lists',
+      parameters: ['steps'],
+      result: 'list',
+    },
   },
   ...transactions('append', [UPDATES, READS, MIXED]),
   audits: true,
   checkers: [{ checker: 'lost' }, { checker: 'isolation', options: { model: 'list-append' } }],
-  forms: { txn: { parameters: ['steps'], result: 'list' } },
   trial: transactionTrial(
     'the list with its oldest element first',
     [

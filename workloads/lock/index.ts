@@ -11,23 +11,30 @@ export const lockWorkload: Workload = {
   name: 'lock',
   description: 'Acquires and releases several locks. Detects a lock that two clients hold at once.',
   operations: {
-    acquire:
-      'a grant (a unique 32-bit integer) -> anything; ' + 'fails without waiting if another client holds the lock',
-    release: 'a grant -> anything; fails with not-held if the lock is not held by that grant',
-    renew: 'a grant -> anything; restarts its lease, or fails with not-held; used only with leaseMs',
+    acquire: {
+      meaning: 'a grant (a unique 32-bit integer) -> anything; fails without waiting if another client holds the lock',
+      parameters: ['key', 'owner'],
+      refusal: 'held',
+    },
+    release: {
+      meaning: 'a grant -> anything; fails with not-held if the lock is not held by that grant',
+      parameters: ['key', 'owner'],
+      refusal: 'not-held',
+    },
+    renew: {
+      meaning: 'a grant -> anything; restarts its lease, or fails with not-held; used only with leaseMs',
+      optional: true,
+      parameters: ['key', 'owner'],
+      refusal: 'not-held',
+      follows: 'acquire',
+    },
   },
-  optional: ['renew'],
   generator: (run) => lockLoad(run, renewableLeaseMs(run)),
   final: (run, _keys, round = 0) =>
     perClient(run, (thread) =>
       lockProbe(`final-${round}-${thread}`, (attempt) => finalValue(round, attempt * run.concurrency + thread)),
     ),
   checkers: [{ checker: 'linearizable', options: { model: 'owner-mutex' } }],
-  forms: {
-    acquire: { parameters: ['key', 'owner'], refusal: 'held' },
-    release: { parameters: ['key', 'owner'], refusal: 'not-held' },
-    renew: { parameters: ['key', 'owner'], refusal: 'not-held', follows: 'acquire' },
-  },
   trial: [
     decides('acquire', A, true, 'for a free lock'),
     { ...decides('acquire', B, false, 'for a lock that is held'), byRival: true },

@@ -16,6 +16,7 @@ import {
   type OpDraft,
   type Workload,
 } from '../../src/internal.js';
+import { OPERATIONS } from './operations.js';
 import { abilitiesIn, after, isOffset, poll, type Reader } from './reader.js';
 
 /** The pause between two calls grows with the run, so that even a night has only thousands of records. */
@@ -25,8 +26,8 @@ const RECORDS_PER_TRIM = 30;
 const EDGE_SHARE = 0.5;
 
 /** The run has two threads for each node with clients. */
-export const logFollowers: Pick<Workload, 'generator' | 'readOnly'> = {
-  readOnly: ['poll', 'oldest', 'assign'],
+export const logFollowers: Pick<Workload, 'generator' | 'operations'> = {
+  operations: OPERATIONS,
   generator: ({ concurrency, system }) =>
     followersLoad({ nodes: concurrency / 2, operations: system.client.operations ?? [] }),
 };

@@ -1,5 +1,5 @@
-/** How a client file implements a log, and the mistakes in one that would otherwise be blamed on the broker. */
-import { JOIN, type OperationForm, type Trial, type TrialCall, type TrialStep } from '../../src/internal.js';
+/** Finds the mistakes in the client of a log that would otherwise be blamed on the broker. */
+import { JOIN, type Trial, type TrialCall, type TrialStep } from '../../src/internal.js';
 import { A, B, C } from '../shared/trial.js';
 import { examineTransactions } from './transaction-trial.js';
 
@@ -7,33 +7,9 @@ type Entry = readonly [offset: number | bigint, value: number];
 
 const GROUP = 'trial';
 const BURST = 8;
-/** A transaction makes several requests, and its driver must get the time to repeat one. */
-const TRANSACTION_MS = 10_000;
 const USE_PARTITION = 'Each partition is a log of its own. assign must also drop what it has buffered.';
 const INCLUSIVE = 'poll must begin with the record at its offset, or else the next one, and return the oldest first.';
 const FROM_START = 'A new group must start at the beginning, and consume may commit only the records that it returns.';
-
-const inGroup = { parameters: ['partition', 'group'], isName: true, atPrimary: true, mayNotWait: true };
-
-export const LOG_FORMS: Readonly<Record<string, OperationForm>> = {
-  send: { parameters: ['partition', 'value'], synonyms: ['produce', 'publish'], result: 'offset' },
-  poll: { parameters: ['partition', 'offset'], result: 'records', follows: 'assign', mayNotWait: true },
-  assign: { parameters: ['partition', 'offset'], synonyms: ['seek'], result: 'ignored', mayNotWait: true },
-  subscribe: { ...inGroup, result: 'ignored' },
-  consume: { ...inGroup, result: 'records', follows: 'subscribe' },
-  trim: { parameters: ['partition', 'offset'], result: 'ignored', follows: 'send' },
-  tombstone: { parameters: ['partition', 'value'], result: 'offset', follows: 'send' },
-  oldest: { parameters: ['partition'], result: 'offset', follows: 'poll' },
-  join: {
-    parameters: ['partitions', 'group'],
-    result: 'ignored',
-    spansPartitions: true,
-    atPrimary: true,
-    mayNotWait: true,
-    callTimeoutMs: TRANSACTION_MS,
-  },
-  txn: { parameters: ['steps'], spansPartitions: true, follows: JOIN, mayNotWait: true },
-};
 
 const readBack = { f: 'poll', value: 0, expected: [[A], [A, A]], when: 'after send', hint: INCLUSIVE };
 

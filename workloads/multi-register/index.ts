@@ -9,14 +9,17 @@ export const multiRegisterWorkload: Workload = {
     'Runs transactions that read and write several registers, and read each register that they write. They must ' +
     'keep the isolation level that the system promises, by default strict serializability.',
   operations: {
-    txn:
-      `steps such as ["r", register, null] and ["w", register, 5] -> the same steps, with each read's value filled ` +
-      'in, null if never written; each key has its own registers',
+    txn: {
+      meaning:
+        `steps such as ["r", register, null] and ["w", register, 5] -> the same steps, with each read's value filled ` +
+        'in, null if never written; each key has its own registers',
+      parameters: ['steps'],
+      result: 'number',
+    },
   },
   ...transactions('w', [UPDATES, UPDATES, READS]),
   audits: true,
   checkers: [{ checker: 'lost' }, { checker: 'isolation', options: { model: 'multi-register' } }],
-  forms: { txn: { parameters: ['steps'], result: 'number' } },
   trial: transactionTrial(
     'the value, or null if the key is missing',
     [

@@ -1,6 +1,6 @@
 import type { ObjectPart, Workload } from '../../src/internal.js';
 import { finalPhase } from '../shared/final-phase.js';
-import { A, B, C, calls, decides, readBack, unwritten, WRITE_FORM } from '../shared/trial.js';
+import { A, B, C, calls, decides, readBack, unwritten, writeOperation } from '../shared/trial.js';
 import { mixedLoad, STREAK } from './load.js';
 
 /** The final phase writes to its last four keys. */
@@ -11,11 +11,19 @@ function objectWorkload(name: string, description: string, parts: readonly Objec
     name,
     description,
     operations: {
-      read: 'null -> the value, null if there is no object; for a key under list/, the names in that folder',
-      write: 'a value (a unique 32-bit integer) -> anything',
-      cas: '[from, to] -> anything; fails with cas-mismatch unless the object has `from`, where null means absent',
-      add: 'a name (a unique 32-bit integer) for a new object in the folder -> anything',
-      delete: 'null, or a name in the folder -> anything',
+      read: {
+        meaning: 'null -> the value, null if there is no object; for a key under list/, the names in that folder',
+        parameters: ['key'],
+      },
+      write: writeOperation('a value (a unique 32-bit integer) -> anything'),
+      cas: {
+        meaning:
+          '[from, to] -> anything; fails with cas-mismatch unless the object has `from`, where null means absent',
+        parameters: ['key', 'from', 'to'],
+        refusal: 'cas-mismatch',
+      },
+      add: writeOperation('a name (a unique 32-bit integer) for a new object in the folder -> anything'),
+      delete: writeOperation('null, or a name in the folder -> anything'),
     },
     parts,
     generator: (run) => mixedLoad(parts, run),
@@ -29,13 +37,6 @@ function objectWorkload(name: string, description: string, parts: readonly Objec
       );
     },
     checkers: [{ checker: 'object-store', options: { parts } }],
-    forms: {
-      read: { parameters: ['key'] },
-      write: WRITE_FORM,
-      cas: { parameters: ['key', 'from', 'to'], refusal: 'cas-mismatch' },
-      add: WRITE_FORM,
-      delete: WRITE_FORM,
-    },
     trial: [
       unwritten(null),
       ...calls('write', A),

@@ -32,13 +32,16 @@ export const predicatesWorkload: Workload = {
     'Runs transactions that query ranges and insert, move and delete rows, which finds phantoms. They must keep the ' +
     'isolation level that the system promises, by default strict serializability.',
   operations: {
-    [RANGE_TXN]:
-      `steps such as ["select", [from, to], null] and ["insert", id, bucket] -> the same steps, with each query's ` +
-      'rows filled in; each key has its own rows',
+    [RANGE_TXN]: {
+      meaning:
+        `steps such as ["select", [from, to], null] and ["insert", id, bucket] -> the same steps, with each query's ` +
+        'rows filled in; each key has its own rows',
+      readOnly: onlySelects,
+      parameters: ['key', 'steps'],
+    },
   },
   ...TRANSACTION_LOAD,
   statements: RANGE_STATEMENTS,
-  readOnly: onlySelects,
   generator: (run) => {
     const width = run.keys ?? Math.ceil(run.concurrency / TRANSACTION_LOAD.clientsPerGroup);
     const statements = (run.statements ?? ['select']) as readonly RangeStatement[];
@@ -50,7 +53,6 @@ export const predicatesWorkload: Workload = {
   },
   audits: true,
   checkers: [{ checker: 'lost' }, { checker: 'predicates' }],
-  forms: { [RANGE_TXN]: { parameters: ['key', 'steps'] } },
   trial: RANGE_TRIAL,
   examine: examineRanges,
   onlyIfGrouped: true,

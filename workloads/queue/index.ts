@@ -1,6 +1,6 @@
 import { gen, type Generator, type Run, type Workload } from '../../src/internal.js';
 import { probeUntilOk, perClient } from '../shared/final-phase.js';
-import { A, B, WRITE_FORM } from '../shared/trial.js';
+import { A, B, writeOperation } from '../shared/trial.js';
 import { drainAfterLeases, withAcks } from './acks.js';
 import { examineAcks } from './examine.js';
 import { backlogAfter, enqueueOrDequeue } from './mix.js';
@@ -16,15 +16,34 @@ export const queueWorkload: Workload = {
     'Detects elements that were lost or never enqueued. Redelivery and any order are allowed, unless --promise ' +
     'forbids them.',
   operations: {
-    enqueue: 'an element (a 32-bit integer) -> anything',
-    dequeue:
-      'null -> the element taken, or null if none is available; if the client defines ack, dequeue must not ' +
-      'acknowledge the element',
-    drain: 'null -> a list of elements taken; [] only if the queue is empty and no element awaits redelivery',
-    ack: 'the element that this client has just dequeued -> anything; removes it for good',
-    nack: 'the element that this client has just dequeued -> anything; asks for another delivery',
+    enqueue: writeOperation('an element (a 32-bit integer) -> anything'),
+    dequeue: {
+      meaning:
+        'null -> the element taken, or null if none is available; if the client defines ack, dequeue must not ' +
+        'acknowledge the element',
+      parameters: ['key'],
+      result: 'number',
+      statuses: { 404: 'nothing' },
+    },
+    drain: {
+      meaning: 'null -> a list of elements taken; [] only if the queue is empty and no element awaits redelivery',
+      parameters: ['key'],
+      result: 'list',
+      statuses: { 404: 'nothing' },
+    },
+    ack: {
+      ...writeOperation('the element that this client has just dequeued -> anything; removes it for good'),
+      optional: true,
+      follows: 'dequeue',
+      mayNotWait: 'if-unanswered',
+    },
+    nack: {
+      ...writeOperation('the element that this client has just dequeued -> anything; asks for another delivery'),
+      optional: true,
+      follows: 'dequeue',
+      mayNotWait: true,
+    },
   },
-  optional: ['ack', 'nack'],
   generator: (run) =>
     has(run, 'ack')
       ? withAcks(run, has(run, 'nack'))
@@ -36,13 +55,6 @@ export const queueWorkload: Workload = {
       : perClient(run, (thread) => gen.concat(probeUntilOk(run, thread, round, enqueue), drainUntilEmpty())),
   audits: true,
   checkers: [{ checker: 'queue' }],
-  forms: {
-    enqueue: WRITE_FORM,
-    dequeue: { parameters: ['key'], result: 'number', statuses: { 404: 'nothing' } },
-    drain: { parameters: ['key'], result: 'list', statuses: { 404: 'nothing' } },
-    ack: { ...WRITE_FORM, follows: 'dequeue', mayNotWait: 'if-unanswered' },
-    nack: { ...WRITE_FORM, follows: 'dequeue', mayNotWait: true },
-  },
   // Calls without a key get the name of the workload.
   fixedKeys: ['queue'],
   examine: examineAcks,

@@ -1,9 +1,9 @@
 import { DELETE_KEY, READ_REPLICA, type Workload } from '../../src/internal.js';
-import { DELETE_FORM, DELETE_OPERATION, deleteTrial, withDeletes } from '../shared/deletes.js';
+import { DELETE_OPERATION, deleteTrial, withDeletes } from '../shared/deletes.js';
 import { finalPhase } from '../shared/final-phase.js';
-import { REPLICA_OPERATION, replicaForm, replicaTrial } from '../shared/replicas.js';
+import { replicaOperation, replicaTrial } from '../shared/replicas.js';
 import { ONE_READS, rotatingKeys, writersOf } from '../shared/rotating-keys.js';
-import { A, B, C, calls, decides, readBack, readForm, unwritten, WRITE_FORM } from '../shared/trial.js';
+import { A, B, C, calls, decides, readBack, readOperation, unwritten, writeOperation } from '../shared/trial.js';
 
 const READS = 0.45;
 const WRITES = 0.3;
@@ -18,13 +18,18 @@ export const registerWorkload: Workload = {
     'Runs reads, writes and compare-and-set operations with unique values on several keys. ' +
     `Every key must be a linearizable register. ${ONE_READS}`,
   operations: {
-    read: 'null -> the value, null if never written',
-    write: 'a value (a unique 32-bit integer) -> the same value',
-    cas: '[from, to] -> the same pair; fails with cas-mismatch if the value is not `from`',
-    ...DELETE_OPERATION,
-    ...REPLICA_OPERATION,
+    read: readOperation('number', 'null -> the value, null if never written'),
+    write: { ...writeOperation('a value (a unique 32-bit integer) -> the same value'), synonyms: ['put', 'set'] },
+    cas: {
+      meaning: '[from, to] -> the same pair; fails with cas-mismatch if the value is not `from`',
+      optional: true,
+      parameters: ['key', 'from', 'to'],
+      synonyms: ['compareAndSet', 'compareAndSwap'],
+      refusal: 'cas-mismatch',
+    },
+    [DELETE_KEY]: DELETE_OPERATION,
+    [READ_REPLICA]: replicaOperation('number'),
   },
-  optional: ['cas', DELETE_KEY, READ_REPLICA],
   generator: (run) => {
     const { keys, rereads, disruptions, system } = run;
     const compares = system.client.operations?.includes('cas') !== false;
@@ -55,13 +60,6 @@ export const registerWorkload: Workload = {
     return finalPhase(run, keys, { probe: (value) => ({ f: 'write', value }), spared }, round);
   },
   checkers: [{ checker: 'linearizable', options: { model: 'cas-register', init: null } }],
-  forms: {
-    read: readForm('number'),
-    write: { ...WRITE_FORM, synonyms: ['put', 'set'] },
-    cas: { parameters: ['key', 'from', 'to'], synonyms: ['compareAndSet', 'compareAndSwap'], refusal: 'cas-mismatch' },
-    ...DELETE_FORM,
-    ...replicaForm('number'),
-  },
   trial: [
     unwritten(null),
     ...calls('write', A),

@@ -1,9 +1,9 @@
 import { DELETE_KEY, READ_REPLICA, type Workload } from '../../src/internal.js';
-import { DELETE_FORM, DELETE_OPERATION, deleteTrial, withDeletes } from '../shared/deletes.js';
+import { DELETE_OPERATION, deleteTrial, withDeletes } from '../shared/deletes.js';
 import { finalPhase } from '../shared/final-phase.js';
-import { REPLICA_OPERATION, replicaForm, replicaTrial } from '../shared/replicas.js';
+import { replicaOperation, replicaTrial } from '../shared/replicas.js';
 import { ONE_READS, readsAndChanges } from '../shared/rotating-keys.js';
-import { A, B, calls, readBack, readForm, unwritten, WRITE_FORM } from '../shared/trial.js';
+import { A, B, calls, readBack, readOperation, unwritten, writeOperation } from '../shared/trial.js';
 
 /**
  * Adds unique elements to sets and reads whole sets. An acknowledged element must appear in every read that starts
@@ -15,12 +15,11 @@ export const setWorkload: Workload = {
     'Adds unique elements to several sets and reads the whole sets. ' +
     `Detects elements that were lost, duplicated or never added. ${ONE_READS}`,
   operations: {
-    read: 'null -> a list of all elements in any order, null or [] if nothing was added',
-    add: 'an element (a 32-bit integer) -> anything',
-    ...DELETE_OPERATION,
-    ...REPLICA_OPERATION,
+    read: readOperation('unordered', 'null -> a list of all elements in any order, null or [] if nothing was added'),
+    add: writeOperation('an element (a 32-bit integer) -> anything'),
+    [DELETE_KEY]: DELETE_OPERATION,
+    [READ_REPLICA]: replicaOperation('unordered'),
   },
-  optional: [DELETE_KEY, READ_REPLICA],
   generator: (run) =>
     withDeletes(
       run,
@@ -31,7 +30,6 @@ export const setWorkload: Workload = {
   final: (run, keys, round) => finalPhase(run, keys, { probe: (value) => ({ f: 'add', value }) }, round),
   audits: true,
   checkers: [{ checker: 'lost' }, { checker: 'linearizable', options: { model: 'set' } }],
-  forms: { read: readForm('unordered'), add: WRITE_FORM, ...DELETE_FORM, ...replicaForm('unordered') },
   trial: [
     unwritten([]),
     ...calls('add', A, B),

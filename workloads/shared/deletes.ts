@@ -15,14 +15,16 @@ import {
   type Next,
   type Op,
   type OpDraft,
-  type OperationForm,
   type Run,
   type TrialStep,
+  type WorkloadOperation,
 } from '../../src/internal.js';
 
-export const DELETE_OPERATION = { [DELETE_KEY]: 'null -> anything; afterward, the key reads as if never written' };
-export const DELETE_FORM: Readonly<Record<string, OperationForm>> = {
-  [DELETE_KEY]: { parameters: ['key'], result: 'ignored' },
+export const DELETE_OPERATION: WorkloadOperation = {
+  meaning: 'null -> anything; afterward, the key reads as if never written',
+  optional: true,
+  parameters: ['key'],
+  result: 'ignored',
 };
 
 /** At most this share of the operations goes to doomed keys, however low the rate is. */

@@ -1,10 +1,9 @@
 /** What a workload declares so that its runs compare the nodes' own copies: see src/history/replicas.ts. */
-import { READ_REPLICA, type OperationForm, type TrialStep } from '../../src/internal.js';
+import { READ_REPLICA, type TrialStep, type WorkloadOperation } from '../../src/internal.js';
 
-export const REPLICA_OPERATION = { [READ_REPLICA]: "null -> like read, but from the node's own copy, which may lag" };
-
-export function replicaForm(result: 'number' | 'list' | 'unordered'): Readonly<Record<string, OperationForm>> {
-  return { [READ_REPLICA]: { parameters: ['key'], result } };
+export function replicaOperation(result: 'number' | 'list' | 'unordered'): WorkloadOperation {
+  const meaning = "null -> like read, but from the node's own copy, which may lag";
+  return { meaning, optional: true, parameters: ['key'], result };
 }
 
 export function replicaTrial(expected: unknown): TrialStep {

@@ -1,4 +1,4 @@
-import type { OperationForm, TrialStep } from '../../src/internal.js';
+import type { TrialStep, WorkloadOperation } from '../../src/internal.js';
 
 // Workloads also write large and negative numbers. These are not sorted, either as numbers or as text.
 export const A = 7;
@@ -8,13 +8,15 @@ export const C = 2_000_003;
 /** A trial sees only what the client returns, so it cannot tell who ignored a condition. */
 export const OR_THE_SERVER = 'If the client already sends that condition, then the server ignores it.';
 
-/** The form of a `read` of one key. */
-export function readForm(result: 'number' | 'list' | 'unordered'): OperationForm {
-  return { parameters: ['key'], synonyms: ['get'], result };
+/** A `read` of one key. */
+export function readOperation(result: 'number' | 'list' | 'unordered', meaning: string): WorkloadOperation {
+  return { meaning, parameters: ['key'], synonyms: ['get'], result };
 }
 
-/** The form of a write whose result says nothing: a number may be a list's length, but just as well a count of rows. */
-export const WRITE_FORM: OperationForm = { parameters: ['key', 'value'], result: 'ignored' };
+/** A write whose result says nothing: a number may be a list's length, but just as well a count of rows. */
+export function writeOperation(meaning: string): WorkloadOperation {
+  return { meaning, parameters: ['key', 'value'], result: 'ignored' };
+}
 
 export function calls(f: string, ...values: number[]): readonly TrialStep[] {
   return values.map((value) => ({ f, value }));

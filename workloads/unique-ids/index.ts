@@ -13,13 +13,19 @@ export const uniqueIdsWorkload: Workload = {
   description:
     'Asks a generator, such as a sequence, for identifiers. No identifier may be given out twice. ' +
     'They may have gaps and come in any order.',
-  operations: { generate: 'null -> a new identifier: a number, a string or an object' },
+  operations: {
+    generate: {
+      meaning: 'null -> a new identifier: a number, a string or an object',
+      parameters: ['key'],
+      synonyms: ['nextId', 'newId'],
+      result: 'identifier',
+    },
+  },
   onlyIfGrouped: true,
   generator: ({ keys }) =>
     rotatingKeys({ width: keys ?? 1, opsPerKey: Infinity, staysNarrow: true, choose: () => GENERATE }),
   final: (run, keys, round) => finalPhase(run, keys, { probe: () => GENERATE, look: GENERATE }, round),
   checkers: [{ checker: 'linearizable', options: { model: 'unique-ids' } }],
   missesDuplicates: 'a request that runs twice only leaves a gap',
-  forms: { generate: { parameters: ['key'], synonyms: ['nextId', 'newId'], result: 'identifier' } },
   trial: [GENERATE],
 };

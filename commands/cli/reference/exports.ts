@@ -1,4 +1,5 @@
 import { PATIENCE_MS } from '../../../src/plugin/limits.js';
+import { requiredIn } from '../../../src/plugin/operation.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { workloads } from '../../../runner/registry/built-ins.js';
 import { COMPACT_MS } from '../../../runner/run/record/rounds/compaction.js';
@@ -84,10 +85,11 @@ function clientFileBlocks(): Blocks {
 }
 
 function operationsRow(workload: Workload): Blocks {
-  const { operations, optional = [], forms, onlyIfGrouped = false } = workload;
+  const { operations, onlyIfGrouped = false } = workload;
   const signatures = (names: readonly string[]): string =>
-    names.map((f) => code(signatureOf(f, forms?.[f]))).join(', ');
-  const required = Object.keys(operations).filter((f) => !optional.includes(f));
+    names.map((f) => code(signatureOf(f, operations[f]))).join(', ');
+  const required = requiredIn(operations);
+  const optional = Object.keys(operations).filter((f) => !required.includes(f));
   const group = code(identifierOf(workload));
   return [onlyIfGrouped ? `${group} (only as a group)` : group, signatures(required), signatures(optional)];
 }

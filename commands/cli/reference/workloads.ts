@@ -1,4 +1,5 @@
 import type { Checker } from '../../../src/plugin/checker.js';
+import { meaningsOf } from '../../../src/plugin/operation.js';
 import { checkerOf, checkers, deletes, PROMISES, workloads } from '../../../runner/registry/built-ins.js';
 import { MODELS, TRANSACTION_MODELS } from '../../../runner/registry/models.js';
 import { EVENTUAL, isDelivery, isLevel } from '../../../runner/registry/promises.js';
@@ -40,7 +41,7 @@ export function workloadsPage(): Blocks {
     '# Workloads, checkers, models and promises',
     '## Workloads',
     'Select one with `--workload`.',
-    operationsTable(Object.values(workloads)),
+    operationsTable(Object.values(workloads).map((each) => ({ ...each, operations: meaningsOf(each.operations) }))),
     '## Checkers',
     table(['name', 'checks', 'description'], checkerRows),
     'A run adds the following ones where they apply.',

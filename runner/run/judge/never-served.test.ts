@@ -26,7 +26,7 @@ function judged(steps: string, mayBeSetUpWrong = true) {
     ];
   });
   const history = History.from(events.map((event, index) => ({ ...event, index, time: index })));
-  return unlessNeverServed(stuck, { forms: { cas: { refusal: 'mismatch' } } }, mayBeSetUpWrong).check(
+  return unlessNeverServed(stuck, { operations: { cas: { meaning: '', refusal: 'mismatch' } } }, mayBeSetUpWrong).check(
     history,
     {} as CheckContext,
   );
@@ -73,7 +73,7 @@ it.each([
     { ...call, type: 'info', error: { code } },
   ];
   const history = History.from(events.map((event, index) => ({ ...event, index, time: index })));
-  const checker = unlessNeverServed(stuck, { forms: { book: { mayBeRejected: true } } });
+  const checker = unlessNeverServed(stuck, { operations: { book: { meaning: '', mayBeRejected: true } } });
   const result = await checker.check(history, {} as CheckContext);
   const namesForm = result.reason?.advice?.includes(`statuses: { ${code.slice(-3)}: 'result' }`) === true;
   expect([result.valid, namesForm]).toEqual([valid, valid === 'unknown']);

@@ -18,7 +18,7 @@ const NOT_ABOUT_DATA: readonly number[] = [401, 405, 407, 408, 421, 425, 429];
  */
 export function unlessNeverServed(
   checker: Checker,
-  workload: Pick<Workload, 'forms'>,
+  workload: Pick<Workload, 'operations'>,
   mayBeSetUpWrong = true,
 ): Checker {
   return {
@@ -47,11 +47,11 @@ function neverOpened({ clients, table }: History): UnknownReason | undefined {
 }
 
 /** Finds an operation that was tried before the first fault, and that no node served in the whole run. */
-function neverServed(history: History, { forms }: Pick<Workload, 'forms'>): UnknownReason | undefined {
+function neverServed(history: History, workload: Pick<Workload, 'operations'>): UnknownReason | undefined {
   const { notes, clients, table } = history;
   const firstFault = notes.find(isFaultEvent)?.index ?? Infinity;
   for (const [f, operations] of clients.groupBy((row) => table.names[table.f[row] as number] as string)) {
-    const refusal = forms?.[f]?.refusal;
+    const refusal = workload.operations[f]?.refusal;
     const early = operations.invokedBefore(firstFault);
     const isServed = operations.rows.some(
       (row) => table.outcome[row] === OUTCOME.ok || (refusal !== undefined && table.errorOf(row)?.code === refusal),
@@ -69,13 +69,13 @@ function neverServed(history: History, { forms }: Pick<Workload, 'forms'>): Unkn
 }
 
 /** Finds an operation whose final calls the service has mostly turned down, while its client reported no result. */
-function rejected(history: History, { forms }: Pick<Workload, 'forms'>): UnknownReason | undefined {
+function rejected(history: History, workload: Pick<Workload, 'operations'>): UnknownReason | undefined {
   const { notes, clients, table } = history;
   const finalIndex = phaseStart(notes, 'final')?.index ?? Infinity;
   const unserved = clients.invokedAfter(finalIndex).where((row) => table.outcome[row] !== OUTCOME.ok);
   const inDoubt = unserved.filter(
     ({ invoke, completion }) =>
-      forms?.[invoke.f]?.mayBeRejected === true &&
+      workload.operations[invoke.f]?.mayBeRejected === true &&
       completion?.type === 'info' &&
       mayBeResult(statusIn(completion.error)),
   );
@@ -88,8 +88,8 @@ function rejected(history: History, { forms }: Pick<Workload, 'forms'>): Unknown
     brief: `The service answered ${f} with status ${status}, but the client did not say what that means.`,
     message: 'By default, only false after status 409, 410, 412 or 422 counts as a result',
     advice:
-      `If that answer is correct, let ${f} return a result instead of throwing, and give the workload ` +
-      `forms: { ${f}: { statuses: { ${status}: 'result' } } }. Otherwise the service is stuck.`,
+      `If that answer is correct, let ${f} return a result instead of throwing, and add ` +
+      `statuses: { ${status}: 'result' } to that operation in the workload. Otherwise the service is stuck.`,
   };
 }
 

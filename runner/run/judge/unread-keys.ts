@@ -40,6 +40,6 @@ function adviceAboutRefusal({ table }: History): string | undefined {
   if (last === undefined || !isDeclaredRefusal(last.error)) return undefined;
   return (
     `The final phase kept retrying a refused ${last.f}. Let the client return false instead of throwing, ` +
-    'and give the operation no refusal in forms.'
+    'and give the operation no refusal in the workload.'
   );
 }

@@ -11,7 +11,7 @@ export function reasonForFollowers(
   // They trim the log, which may discard the history of other data too.
   if (!operations.includes('trim') || ownership.data !== 'disposable') return undefined;
   // A plug-in may have replaced the workload.
-  if (workload.name === 'log' && workload.optional?.includes('trim') === true) return 'workload';
+  if (workload.name === 'log' && workload.operations['trim']?.optional === true) return 'workload';
   const isChosen = (options.workload ?? options.promise ?? promise ?? options.bug?.[0]) !== undefined;
   const isDefault = !isChosen && workload.name === system.workloads[0];
   return isDefault && followsByDefault === true ? 'default' : undefined;

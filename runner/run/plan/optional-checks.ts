@@ -14,7 +14,7 @@ export function optionalChecks(
   choices: Choices,
   served: number,
 ): Pick<Plan, 'deletes' | 'comparesReplicas' | 'untestedNote'> {
-  const offered = Object.keys(SUBJECTS).filter((f) => choices.workload.optional?.includes(f));
+  const offered = Object.keys(SUBJECTS).filter((f) => choices.workload.operations[f]?.optional);
   const wanted = offered.filter((f) => (f === DELETE_KEY ? mayDelete(choices) : mayCompare(choices, served)));
   const used = wanted.filter((f) => hasOperation(choices, f));
   const missing = wanted.filter((f) => !used.includes(f));

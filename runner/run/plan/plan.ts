@@ -220,7 +220,7 @@ function timeoutOf({ callTimeout }: Options, callTimeoutMs: number | undefined) 
 
 /** The call timeout that the workload asks for, with the operations that this client has. */
 function ownTimeoutMs({ workload, system }: Choices): number | undefined {
-  const ofOperations = (system.client.operations ?? []).map((f) => workload.forms?.[f]?.callTimeoutMs);
+  const ofOperations = (system.client.operations ?? []).map((f) => workload.operations[f]?.callTimeoutMs);
   const asked = [workload.callTimeoutMs, ...ofOperations].filter((ms) => ms !== undefined);
   return asked.length === 0 ? undefined : Math.max(...asked);
 }

@@ -3,6 +3,7 @@ import { TRANSACTION } from '../../../src/history/changes.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
+import { requiredIn } from '../../../src/plugin/operation.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { canPromise, workloads } from '../../registry/built-ins.js';
 import { ownName } from '../../registry/models.js';
@@ -119,12 +120,11 @@ export function checkedWorkload(
   promise: string | undefined,
 ): Workload {
   const workload = test.workload(asked);
-  const required = Object.keys(workload.operations).filter((f) => workload.optional?.includes(f) !== true);
-  const missing = required.filter((f) => client.operations?.includes(f) === false);
+  const missing = requiredIn(workload.operations).filter((f) => client.operations?.includes(f) === false);
   if (missing.length > 0) {
     throw usageError(
       `--workload ${workload.name}: the client of ${name} does not define ` +
-        `${missing.map((f) => `${f} (${workload.operations[f]})`).join(', ')}; it defines ` +
+        `${missing.map((f) => `${f} (${workload.operations[f]?.meaning})`).join(', ')}; it defines ` +
         `${client.operations?.join(', ')}`,
       `Add the missing operations to the client, or remove ${workload.name} from the workloads of ${name}.`,
     );

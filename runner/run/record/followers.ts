@@ -64,7 +64,7 @@ async function follow(
 ): Promise<void> {
   const { plan, run, recorder } = recording;
   const nodes = clientNodes(run.cluster).length;
-  const ownRun = { ...run, concurrency: 2 * nodes, readOnly: followers.readOnly };
+  const ownRun = { ...run, concurrency: 2 * nodes, operations: followers.operations };
   const load = followers.generator(ownRun);
   const settings = clientSettings(ownRun, plan.callTimeoutMs);
   await interpret({

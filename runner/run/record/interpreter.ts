@@ -5,7 +5,7 @@ import { isClientThread, nemesisThread } from '../../../src/generator/route.js';
 import type { Source } from '../../../src/generator/source.js';
 import type { AssignedDraft } from '../../../src/generator/ask.js';
 import type { ThreadId } from '../../../src/generator/types.js';
-import { changesData, type ReadOnlyOperations } from '../../../src/history/changes.js';
+import { changesData, type ReadsAndWrites } from '../../../src/history/changes.js';
 import type { Op, ProcessId } from '../../../src/history/op.js';
 import type { Clock } from '../../../src/time/clock.js';
 import type { CallInterceptor } from '../../../src/plugin/call-interceptor.js';
@@ -38,7 +38,7 @@ export interface InterpreterOptions {
   /** Returns whether the clients may talk to other nodes instead. */
   readonly routes?: () => boolean;
   /** What the workload declares. Events record it, because their readers may not have the workload. */
-  readonly readOnly?: ReadOnlyOperations | undefined;
+  readonly operations?: ReadsAndWrites | undefined;
   readonly clock: Clock;
   readonly seed: number | string;
   /** Records an event synchronously. An exception ends the run. */
@@ -244,8 +244,8 @@ class Interpreter implements WorkerHost {
       const node = answeredBy ?? (isRouted && type !== 'invoke' ? undefined : home);
       if (node !== undefined) event.node = node;
       if (isRouted) event.routed = true;
-      const declared = typeof process === 'number' ? this.#options.readOnly : undefined;
-      if (declared !== undefined && changesData(op, declared) !== changesData(event))
+      const declared = typeof process === 'number' ? this.#options.operations : undefined;
+      if (declared?.[op.f]?.readOnly !== undefined && changesData(op, declared) !== changesData(event))
         event.readOnly = changesData(event);
       if (op.pauseMs !== undefined) event.pauseMs = op.pauseMs;
       if (error !== undefined) event.error = error;

@@ -39,7 +39,7 @@ export interface RunParts {
   readonly provider: ClusterProvider;
   readonly workload: Workload;
   /** What the followers of a log do beside the workload, if the plan has them. */
-  readonly followers?: Pick<Workload, 'generator' | 'readOnly'>;
+  readonly followers?: Pick<Workload, 'generator' | 'operations'>;
   readonly nemeses: readonly Nemesis[];
   readonly traits: TargetTraits;
   readonly spared: readonly SparedKind[];
@@ -243,8 +243,7 @@ export function buildRun(
     ...defined({ leaseMs: plan.leaseMs }),
     random: Random.fromSeed(seed).fork('run'),
     workload: workload.name,
-    readOnly: workload.readOnly,
-    forms: workload.forms,
+    operations: workload.operations,
     callTimeoutMs: plan.callTimeoutMs,
     livenessBoundMs: plan.livenessBoundMs,
     nemeses: nemeses.map(({ name }) => name),

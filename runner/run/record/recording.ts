@@ -388,7 +388,7 @@ export function clientSettings(run: Run, callTimeoutMs: number): Omit<Interprete
     clientName: `the client of ${name}`,
     nodeOf: (thread) => nodeOfThread(run, thread).name,
     routes: () => client.routes?.(run) === true,
-    readOnly: run.readOnly,
+    operations: run.operations,
     clock: run.clock,
     seed: run.seed,
     callTimeoutMs,

@@ -44,7 +44,7 @@ export async function untilCopiesAgree(recording: Recording, signal: AbortSignal
 
 function copiesOf({ run }: Recording, keys: readonly Key[]): ReplicaCopies {
   const nodes = clientNodes(run.cluster).map(({ name }) => name);
-  return new ReplicaCopies(keys.slice(-MOST_KEYS), nodes, run.forms?.[READ_REPLICA]?.result === 'unordered');
+  return new ReplicaCopies(keys.slice(-MOST_KEYS), nodes, run.operations?.[READ_REPLICA]?.result === 'unordered');
 }
 
 /** Copies that differ get the whole bound after their last change, because a node may catch up in leaps. */

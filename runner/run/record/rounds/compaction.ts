@@ -126,6 +126,6 @@ export async function leaveBehind(
 }
 
 /** Most conditional writes are refused when all clients write at once, and then add nothing to a lag. */
-function isPlainWrite(op: OpDraft, { readOnly, forms }: Run): boolean {
-  return changesData(op, readOnly) && forms?.[op.f]?.refusal === undefined;
+function isPlainWrite(op: OpDraft, { operations }: Run): boolean {
+  return changesData(op, operations) && operations?.[op.f]?.refusal === undefined;
 }

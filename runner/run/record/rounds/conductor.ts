@@ -57,8 +57,8 @@ export class Conductor {
     const { run, loadOver } = recording;
     const plan = withBudgetFrom(recording.restOfPlan, run.clock.now());
     const timer = new RoundTimer(run, plan, AbortSignal.any([this.#end.signal, loadOver]));
-    const finishing = Object.entries(run.forms ?? {}).flatMap(([f, { follows }]) =>
-      follows !== undefined && changesData({ f, value: null }, run.readOnly) ? [f] : [],
+    const finishing = Object.entries(run.operations ?? {}).flatMap(([f, { follows }]) =>
+      follows !== undefined && changesData({ f, value: null }, run.operations) ? [f] : [],
     );
     const standby = new Standby(
       clientNodes(run.cluster).map(({ name }) => name),

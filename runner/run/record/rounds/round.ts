@@ -173,7 +173,7 @@ export class RunningRound {
     standby.allowOnly(() => progress.begunWrites < goal);
     const haveEnded = (): boolean => progress.begunWrites >= goal && !progress.isWriting;
     await timer.until(haveEnded, MOST * timer.unitMs, WRITES_POLL_MS);
-    standby.allowOnly((op) => !changesData(op, recording.run.readOnly));
+    standby.allowOnly((op) => !changesData(op, recording.run.operations));
   }
 
   /** Repeats a stop that fails, because the later rounds would play under its fault. */
@@ -373,7 +373,7 @@ export class RunningRound {
     standby.release();
     if (typeof successor === 'string') standby.favor([successor]);
     await timer.until(() => progress.writes >= goal, MOST * timer.unitMs, WRITES_POLL_MS);
-    standby.allowOnly((op) => !changesData(op, recording.run.readOnly));
+    standby.allowOnly((op) => !changesData(op, recording.run.operations));
   }
 
   #reach(name: Milestone, index: number): void {
