@@ -69,13 +69,16 @@ const balanced = defineChecker({
 export const bank = defineWorkload({
   name: 'bank',
   description: 'Enters each transfer in a book as a debit and a credit, and audits the book meanwhile.',
+  // `parameters` and `result` say how the functions of a client file are called.
   operations: {
-    transfer: 'a unique number -> anything',
-    audit: 'null -> { debits, credits }, two lists of the numbers of transfers',
+    transfer: { meaning: 'a unique number -> anything', parameters: ['book', 'number'], result: 'ignored' },
+    audit: {
+      meaning: 'null -> { debits, credits }, two lists of the numbers of transfers',
+      readOnly: true,
+      parameters: ['book'],
+    },
   },
-  readOnly: ['audit'],
-  // For client files: how their functions are called, and what they must get right before the load begins.
-  forms: { transfer: { parameters: ['book', 'number'], result: 'ignored' }, audit: { parameters: ['book'] } },
+  // What a client must get right before the load begins.
   trial: [
     { f: 'transfer', value: 1 },
     { f: 'audit', value: null, expected: [{ debits: [1], credits: [1] }], when: 'after one transfer' },

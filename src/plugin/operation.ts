@@ -5,7 +5,7 @@ import type { ReadOnly } from '../history/changes.js';
 export interface WorkloadOperation extends OperationForm {
   /** Its argument and its result, as in `an amount -> the new total`. The reference and messages show it. */
   readonly meaning: string;
-  /** Set if the load goes without the operation when the client lacks it. */
+  /** Set if a client may lack it. The generator then calls it only if `run.system.client.operations` lists it. */
   readonly optional?: boolean;
   /**
    * Whether it changes nothing. It may then go to a replica, and rounds and reports do not count it as a write. By

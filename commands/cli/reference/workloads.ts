@@ -40,7 +40,8 @@ export function workloadsPage(): Blocks {
   return [
     '# Workloads, checkers, models and promises',
     '## Workloads',
-    'Select one with `--workload`.',
+    'Select one with `--workload`. A plug-in can define another, with one ' +
+      '[record for each operation](../guide/extending.md#describe-its-operations).',
     operationsTable(Object.values(workloads).map((each) => ({ ...each, operations: meaningsOf(each.operations) }))),
     '## Checkers',
     table(['name', 'checks', 'description'], checkerRows),
