@@ -9,9 +9,9 @@ import { REMOTE_NODES } from '../src/control/ownership.js';
 import type { Node } from '../src/control/cluster.js';
 import type { Operation } from '../src/history/op.js';
 import type { AppApi, AppTest } from '../src/plugin/app-tests.js';
-import type { Run } from '../src/plugin/system.js';
 import { Random } from '../src/random/random.js';
 import { realClock } from '../src/time/clock.js';
+import { testRun } from '../src/plugin/testing/run.js';
 import { Session } from './client.js';
 import { failureIn } from './judge/failure.js';
 import { readAppFile, type Test } from './file.js';
@@ -64,7 +64,7 @@ async function client(reply: (request: Received) => Reply, test: Partial<AppTest
     random: Random.fromSeed(1),
     cluster: { provider: 'at', ownership: REMOTE_NODES, nodes: [node] },
   };
-  const session = new Session(file, run as unknown as Run);
+  const session = new Session(file, testRun(run));
   const { signal } = new AbortController();
   if (file.login !== undefined) await session.logIn(node, signal);
   session.isOnTrial = false;

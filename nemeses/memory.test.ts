@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { FaultlineError, Obstacle, realClock, type Run } from '../src/internal.js';
+import { FaultlineError, Obstacle } from '../src/internal.js';
+import { testRun } from '../src/plugin/testing/run.js';
 import { memoryNemesis } from './memory/index.js';
 import { AtWork } from './testing/run.js';
 
@@ -10,13 +11,13 @@ it.each([
   const node = {
     name: 'n1',
     index: 0,
-    state: async () => 'running',
+    state: async () => 'running' as const,
     exhaustMemory: () => Promise.reject(error),
     restart: async () => undefined,
   };
   const cluster = { nodes: [node], unexpectedExits: () => [] };
-  const run = { clock: realClock(), cluster, system: { name: 'fake', ready: async () => undefined } };
-  const memory = new AtWork(memoryNemesis, run as unknown as Run);
+  const run = { cluster, system: { name: 'fake', ready: async () => undefined } };
+  const memory = new AtWork(memoryNemesis, testRun(run));
   await expect(memory.start({ kind: 'one', order: ['n1'] })).rejects.toThrow(error.message);
   const end = await memory.stop();
   expect([end.effect.observed, end.obstacle]).toEqual([false, obstacle]);

@@ -7,10 +7,11 @@ import {
   type PowerCut,
   type PowerLoss,
   type PowerRecord,
-  type Run,
   type System,
   type UpdateStep,
+  type ProgramState,
 } from '../src/internal.js';
+import { testRun } from '../src/plugin/testing/run.js';
 import { powerNemesis } from './power/index.js';
 import { lossWords } from './power/loss-words.js';
 import { recordOf } from './power/record.js';
@@ -45,7 +46,7 @@ function fakeRun(...fates: readonly Fate[]) {
   const cuts: PowerCut[] = [];
   const nodes = fates.map(({ steps = [WRITE], loss = NOTHING, hasCache = true, isImmortal = false }, index) => {
     const calls: string[] = [];
-    let state = 'running';
+    let state = 'running' as ProgramState;
     const cache = {
       freezeAfter: async (awaited: readonly UpdateStep[]) => {
         calls.push(`await ${awaited.join('|')}`);
@@ -83,7 +84,7 @@ function fakeRun(...fates: readonly Fate[]) {
     within: real.within.bind(real),
   };
   const cluster = { nodes, unexpectedExits: () => [] };
-  const run = { clock, cluster, system: { name: 'fake', ready: async () => undefined } } as unknown as Run;
+  const run = testRun({ clock, cluster, system: { name: 'fake', ready: async () => undefined } });
   const power = new AtWork(powerNemesis, run);
   const start = (kind: string, more = {}) => power.start({ kind, order: nodes.map(({ name }) => name), ...more });
   return { power, start, cuts, calls: (i = 0) => nodes[i]?.calls.join(', ') };

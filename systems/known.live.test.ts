@@ -6,15 +6,8 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import {
-  EXIT,
-  realClock,
-  within,
-  type KnownDatabase,
-  type LiveInstance,
-  type Node,
-  type Run,
-} from '../src/internal.js';
+import { EXIT, realClock, within, type KnownDatabase, type LiveInstance, type Node } from '../src/internal.js';
+import { testRun } from '../src/plugin/testing/run.js';
 import { knownEtcd } from './etcd/known.js';
 import { knownNats } from './nats/known.js';
 import { knownRabbitmq } from './rabbitmq/known.js';
@@ -70,7 +63,7 @@ async function use(database: KnownDatabase, nodes: readonly [Node, ...Node[]], i
     needs: [],
     log: vi.fn(),
   };
-  const run = parts as unknown as Run;
+  const run = testRun(parts);
   await system.client.setup?.(run, soon());
   const client = await system.client.open({ node: nodes[0], process: 0, thread: 0 }, run, soon());
   onTestFinished(async () => client[Symbol.asyncDispose]());

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { realClock, type Run } from '../src/internal.js';
+import type { Run } from '../src/internal.js';
+import { testRun } from '../src/plugin/testing/run.js';
 import { transferLeadership as etcd } from './etcd/members.js';
 import { transferLeadership as paxos } from './paxos/members.js';
 
@@ -9,10 +10,12 @@ function runWith(status: number): Run {
   const address = () => ({ host: '127.0.0.1', port: 1 });
   const cluster = {
     nodes: [{ name: 'n1', endpoint: address, listen: address, peer: address }],
-    exchange: async ({ path }: { path: string }) =>
-      path.includes('transfer') ? { kind: 'answer', status, body: {} } : { kind: 'answer', status: 200, body: members },
+    exchange: async ({ path }: { path: string }) => ({
+      kind: 'answer' as const,
+      ...(path.includes('transfer') ? { status, body: {} } : { status: 200, body: members }),
+    }),
   };
-  return { cluster, clock: realClock() } as unknown as Run;
+  return testRun({ cluster });
 }
 
 it.each([

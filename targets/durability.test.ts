@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { messageOf, realClock, within, type Run } from '../src/internal.js';
+import { testRun } from '../src/plugin/testing/run.js';
 import { checkDurability } from './durability.js';
 
 type Files = Map<string, { readonly text: string; readonly modifiedMs: number }>;
@@ -18,14 +19,14 @@ async function judge(store: Store, durable: boolean | undefined, more: Partial<R
     list: async () => [...files].map(([path, { text, modifiedMs }]) => ({ path, bytes: text.length, modifiedMs })),
     read: async (path: string, at: number) => Buffer.from(files.get(path)?.text.slice(at) ?? ''),
   };
-  const run = {
+  const run = testRun({
     clock: { ...realClock(), within: () => AbortSignal.abort(), sleep: async () => undefined },
     cluster: { provider: 'local', nodes: [{ name: 'n1', disk }] },
     system: {},
     nemeses: ['kill'],
     needs: ['kill'],
     ...more,
-  } as unknown as Run;
+  });
   const write = async (): Promise<readonly string[]> => {
     store(files, 'key7');
     return ['key7'];

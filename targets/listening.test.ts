@@ -3,10 +3,10 @@ import { createServer, type AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Node } from '../src/control/cluster.js';
 import type { Run } from '../src/plugin/system.js';
-import { realClock } from '../src/time/clock.js';
+import { testRun } from '../src/plugin/testing/run.js';
 import { notePorts, untilListening } from './listening.js';
 
-const runWith = (startMs: number): Run => ({ clock: realClock(), system: { startMs } }) as unknown as Run;
+const runWith = (startMs: number): Run => testRun({ system: { startMs } });
 const NEVER = new AbortController().signal;
 
 /** A node that has stopped listening. `wasNoted` says whether it listened before the first fault. */

@@ -6,11 +6,11 @@ import {
   requiredIn,
   type Key,
   type Op,
-  type Run,
   type Verdict,
   type Workload,
   type WorkloadDraft,
 } from '../src/internal.js';
+import { testRun } from '../src/plugin/testing/run.js';
 import { checkerOf } from '../runner/registry/built-ins.js';
 import { withDefaults, WORKLOADS } from './index.js';
 import { lockWorkload } from './lock/index.js';
@@ -18,7 +18,7 @@ import { queueWorkload } from './queue/index.js';
 import { setWorkload } from './set/index.js';
 
 const CONCURRENCY = 6;
-const RUN = { concurrency: CONCURRENCY, cluster: { nodes: [{}, {}, {}] }, system: { client: {} } } as unknown as Run;
+const RUN = testRun({ concurrency: CONCURRENCY, cluster: { nodes: [{}, {}, {}] } });
 const CONTEXT = { timeLimitMs: 600_000, memoryLimitBytes: 2 ** 29, nodes: [], nemeses: [], livenessBoundMs: 1000 };
 
 /** A fake service. It returns undefined to refuse a call. */

@@ -3,9 +3,9 @@ import * as gen from '../../src/generator/index.js';
 import { isFaultEvent } from '../../src/history/faults.js';
 import { History } from '../../src/history/history.js';
 import type { Operation } from '../../src/history/op.js';
-import type { Run } from '../../src/plugin/system.js';
 import { Random } from '../../src/random/random.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { readAppFile } from '../file.js';
 import { isAction, isAnswered, readsOf, testNameOf } from '../round.js';
 import { workloadOf } from './workload.js';
@@ -43,13 +43,13 @@ function roundsOf(
 ): readonly (readonly Operation[])[] {
   const workload = workloadOf(readAppFile('app.mjs', { tests }));
   const cluster = { nodes: names.map((name) => ({ name })) };
-  const run = {
+  const run = testRun({
     cluster,
     concurrency: THREADS,
     rate: 100,
     timeMs: 240_000,
     random: Random.fromSeed(1),
-  } as unknown as Run;
+  });
   const jam = fault('jam', JAM, AT.jam, AT.paused + 10);
   const pause = pauses ? fault('pause', null, AT.paused, AT.resumed) : gen.concat();
   const load = gen.onUpdate(gen.any(gen.clients(workload.generator(run)), jam, pause), (generator, event) => {

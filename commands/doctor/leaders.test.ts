@@ -3,6 +3,7 @@ import { simProvider } from '../../clusters/sim/index.js';
 import { leadersByStatus } from '../../src/plugin/leaders.js';
 import type { AskStatus } from '../../src/plugin/statuses.js';
 import type { NodeStatus, Run } from '../../src/plugin/system.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import type { DoctorFinding } from './finding.js';
 import { groupsRemark } from './groups.js';
 import { checkLeader } from './leaders.js';
@@ -12,11 +13,11 @@ type Statuses = Readonly<Record<string, NodeStatus>>;
 function check(statuses: Statuses, oneLeaderPerTerm = true): Promise<DoctorFinding> {
   const status: AskStatus = async ({ name }) => statuses[name];
   const primaries = (run: Run, signal: AbortSignal) => leadersByStatus(status, run, signal);
-  const run = {
+  const run = testRun({
     clock: simProvider.virtual?.clock(),
-    cluster: { nodes: ['n1', 'n2'].map((name) => ({ name, state: async () => 'running' })) },
+    cluster: { nodes: ['n1', 'n2'].map((name) => ({ name, state: async () => 'running' as const })) },
     system: { oneLeaderPerTerm, status, primaries },
-  } as unknown as Run;
+  });
   return checkLeader(run, new AbortController().signal);
 }
 

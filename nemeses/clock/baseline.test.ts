@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { realClock, type Run } from '../../src/internal.js';
+import { realClock } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { clockNemesis } from './index.js';
 
 const { signal } = new AbortController();
@@ -15,7 +16,7 @@ function stage(more: object = {}) {
     let skewMs = 0;
     return {
       name,
-      state: async () => 'running',
+      state: async () => 'running' as const,
       prepareClock: async () => void calls.push(`prepare ${name}`),
       setClock: async ({ offsetMs }: { offsetMs: number }) => {
         calls.push(`set ${name}`);
@@ -27,8 +28,8 @@ function stage(more: object = {}) {
       },
     };
   });
-  const run = { clock, cluster: { nodes }, system: { name: 'fake' }, log: () => undefined, ...more };
-  return { nemesis: clockNemesis.create(run as unknown as Run), nodes, calls };
+  const run = { clock, cluster: { nodes }, system: { name: 'fake' }, ...more };
+  return { nemesis: clockNemesis.create(testRun(run)), nodes, calls };
 }
 
 it('sets a prepared clock without reading it first, and still confirms the skew', async () => {

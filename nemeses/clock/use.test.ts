@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { testClock } from '../../clusters/sim/testing/clock.js';
-import type { FaultEnd, Run } from '../../src/internal.js';
+import type { FaultEnd, Node } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { clockNemesis } from './index.js';
 
 const { signal } = new AbortController();
@@ -18,14 +19,14 @@ function stage(programs: readonly Program[], reportsTime = false) {
     let skewMs = 0;
     return {
       name: `n${i + 1}`,
-      state: async () => 'running',
+      state: async () => 'running' as const,
       setClock: async ({ offsetMs }: { offsetMs: number }) => void (skewMs = offsetMs),
       programWallMs: async () => clock.wallMs() + skewMs,
       seenClocks: async () => program(skewMs),
     };
   });
-  const status = async (node: (typeof nodes)[number]) => (reportsTime ? { wallMs: await node.programWallMs() } : {});
-  const nemesis = clockNemesis.create({ clock, cluster: { nodes }, system: { status } } as unknown as Run);
+  const status = async (node: Node) => (reportsTime ? { wallMs: await node.programWallMs?.() } : {});
+  const nemesis = clockNemesis.create(testRun({ clock, cluster: { nodes }, system: { status } }));
   return async () => {
     const beganNs = clock.now();
     const value = { kind: 'scramble', order: nodes.map(({ name }) => name), offsetsMs: [60_000] };

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { FolderDisk } from '../../clusters/shared/disks/folder-disk.js';
 import { realClock, type Node, type ProgramEnd, type Run } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { AtWork } from '../testing/run.js';
 import { diskNemesis } from './index.js';
 
@@ -58,7 +59,7 @@ function setUp(damage: Run['damage'] = 'minority') {
   const ready = async (node: Node): Promise<void> => {
     if ((await node.state()) !== 'running') throw new Error('down');
   };
-  const disk = new AtWork(diskNemesis, { cluster: { nodes }, system: { ready }, clock, damage } as unknown as Run);
+  const disk = new AtWork(diskNemesis, testRun({ cluster: { nodes }, system: { ready }, clock, damage }));
   const start = (first = 'n1', kind = 'lost-write') =>
     disk.start({ kind, order: [...new Set([first, 'n1', 'n2', 'n3'])] });
   return { n1: nodes[0], disk, start };

@@ -2,7 +2,8 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { FolderDisk } from '../../clusters/shared/disks/folder-disk.js';
-import type { Node, Run } from '../../src/internal.js';
+import type { Node } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { scratchFolder } from '../../tests/support/command.js';
 import { fileKindsOf } from './file-kinds.js';
 import { planOwedDamage } from './owed-damage.js';
@@ -14,7 +15,7 @@ function setUp(files: Readonly<Record<string, string | Buffer>>) {
   const folder = mkdtempSync(join(root, 'node-'));
   for (const [name, data] of Object.entries(files)) writeFileSync(join(folder, name), data);
   const node = { disk: new FolderDisk('n1', folder, () => undefined) } as unknown as Node;
-  const run = { cluster: { nodes: [node] } } as unknown as Run;
+  const run = testRun({ cluster: { nodes: [node] } });
   const plan = (kind: string) => planOwedDamage(kind, node, run, { file: 0, place: 0.5, bit: 0 });
   return { wal: join(folder, 'wal'), table: fileKindsOf(run), plan };
 }

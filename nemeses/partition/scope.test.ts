@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { grudgeRecord, type Run } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { cutOf, PARTITION_KINDS } from './kinds.js';
 
 const names = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7', 'n8'];
@@ -9,7 +10,7 @@ const tiers = [
   { name: 'volume', nodes: ['n5', 'n6', 'n7'], hasClients: false, keepsData: true },
   { name: 'filer', nodes: ['n8'], hasClients: false, keepsData: true },
 ];
-const whole = { cluster: { nodes: names.map((name) => ({ name })) }, tiers } as unknown as Run;
+const whole = testRun({ cluster: { nodes: names.map((name) => ({ name })) }, tiers });
 const inGroup: Run = { ...whole, scope: { sort: 'group', name: 'a', nodes: ['n5', 'n6', 'n7'] } };
 const start = { kind: 'one-node', order: ['n6', 'n5', 'n7'], drop: 'stall' } as const;
 

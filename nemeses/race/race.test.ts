@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { simProvider } from '../../clusters/sim/index.js';
 import { raceIn, Random, scopedRun, type LinkFault, type Run, type Scope } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { raceNemesis } from './index.js';
 import { RaceFault } from './race.js';
 import { secondWinner } from './votes.js';
@@ -14,7 +15,7 @@ function groupOfThree() {
   const held: LinkFault[] = [];
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'].map((name) => ({
     name,
-    state: async () => 'running',
+    state: async () => 'running' as const,
     signal: async () => void killed.push(name),
     restart: async () => undefined,
   }));
@@ -27,16 +28,17 @@ function groupOfThree() {
     apply: async (_owner: string, faults: readonly LinkFault[]) => {
       held.push(...faults);
       hasVoted ||= !faults.some(({ from, to }) => from === 'n5' && to === 'n2');
+      return {};
     },
     clear: async () => undefined,
     stats: async () => [],
     probe: async () => [],
   };
-  const whole = {
+  const whole = testRun({
     clock: simProvider.virtual?.clock(),
     cluster: { nodes, net, supports: () => true },
     system: { status, ready: async () => undefined },
-  } as unknown as Run;
+  });
   return { whole, run: scopedRun(whole, SCOPE), killed, held };
 }
 

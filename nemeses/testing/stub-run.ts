@@ -1,12 +1,5 @@
-import {
-  realClock,
-  rememberGroups,
-  tierOf,
-  type NodeSignal,
-  type ProgramState,
-  type Run,
-  type Tier,
-} from '../../src/internal.js';
+import { rememberGroups, tierOf, type NodeSignal, type ProgramState, type Run, type Tier } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 
 /** A node without a program or files. */
 class StubNode {
@@ -65,20 +58,17 @@ export const SHARDED: StubSystem = {
 export function stubRun({ nodes: count, tiers, groups = {} }: StubSystem, more: object = {}): Run {
   const nodes = nodesFrom(1, count).map((name) => new StubNode(name, tierOf(name, tiers)));
   const net = { apply: async () => ({}), clear: async () => undefined, stats: async () => [], probe: async () => [] };
-  const status = async ({ name }: StubNode) => {
+  const status = async ({ name }: { readonly name: string }) => {
     const joined = Object.entries(groups).filter(([, members]) => members.includes(name));
     return { groups: Object.fromEntries(joined.map(([group, [leader]]) => [group, { leader }])) };
   };
-  const run = {
+  const run = testRun({
     cluster: { nodes, net, supports: () => true, unexpectedExits: () => [] },
     system: { name: 'stub', status, ready: async () => undefined, powerLoss: async () => 'lost nothing' },
-    clock: realClock(),
     tiers,
-    nemeses: [],
     timeMs: 120_000,
-    damage: 'minority',
     ...more,
-  } as unknown as Run;
+  });
   rememberGroups(run, groups);
   return run;
 }

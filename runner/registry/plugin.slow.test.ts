@@ -5,14 +5,13 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Node } from '../../src/control/cluster.js';
-import type { Run } from '../../src/plugin/system.js';
-import { realClock } from '../../src/time/clock.js';
 import { defineWorkload } from '../../src/plugin/define-workload.js';
 import { defineSystem, type SystemDraft } from '../../src/plugin/define-system.js';
 import { kindOf } from '../../src/plugin/kinds.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { loadPlugin } from './load.js';
 
-const RUN = { clock: realClock() } as Run;
+const RUN = testRun();
 const NODE = { name: 'n1' } as Node;
 
 describe('a defined system', () => {

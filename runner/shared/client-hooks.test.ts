@@ -1,15 +1,15 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { EXIT } from '../../src/errors.js';
-import { realClock } from '../../src/time/clock.js';
 import { setUpClient, tearDownClient } from './client-hooks.js';
 import type { Run } from '../../src/plugin/system.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
 afterEach(() => void vi.useRealTimers());
 
 const never = (): Promise<void> => new Promise(() => undefined);
 const noInterrupt = new AbortController().signal;
-const runOf = (system = {}): Run => ({ clock: realClock(), system: { name: 'db', ...system } }) as unknown as Run;
+const runOf = (system = {}): Run => testRun({ system: { name: 'db', ...system } });
 
 async function errorOf(work: Promise<void>): Promise<unknown> {
   const ended = work.catch((error: unknown) => error);

@@ -1,12 +1,12 @@
 import { createServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import type { ClientContext } from './client.js';
-import type { Run } from './system.js';
 import { failed, neverConnected } from './client-errors.js';
 import { defineClient } from './define-client.js';
+import { testRun } from './testing/run.js';
 
 const never = new AbortController().signal;
-const RUN = { system: { name: 'mydb' }, cluster: {} } as Run;
+const RUN = testRun({ system: { name: 'mydb' }, cluster: {} });
 const CONTEXT = {} as ClientContext;
 
 const store = new Map<unknown, unknown>();

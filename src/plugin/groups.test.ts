@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { realClock } from '../time/clock.js';
 import { groupsOf } from './groups.js';
 import { MAX_GROUPS } from './statuses.js';
-import type { NodeStatus, Run } from './system.js';
+import type { NodeStatus } from './system.js';
+import { testRun } from './testing/run.js';
 
 function groupsWith(status?: (node: { readonly name: string }) => Promise<NodeStatus | undefined>) {
   const nodes = ['n1', 'n2', 'n3'].map((name) => ({ name }));
-  const run = { clock: realClock(), cluster: { nodes }, system: { status } } as unknown as Run;
+  const run = testRun({ cluster: { nodes }, system: { status } });
   return groupsOf(run, new AbortController().signal);
 }
 

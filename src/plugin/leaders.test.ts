@@ -1,12 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Node } from '../control/cluster.js';
-import type { Run } from './system.js';
-import { realClock } from '../time/clock.js';
 import { defineSystem, type SystemDraft } from './define-system.js';
 import type { RawStatus } from './leaders.js';
+import { testRun } from './testing/run.js';
 
 const NODES = ['n1', 'n2', 'n3'].map((name) => ({ name })) as unknown as readonly Node[];
-const RUN = { clock: realClock(), cluster: { nodes: NODES } } as unknown as Run;
+const RUN = testRun({ cluster: { nodes: NODES } });
 const CLIENT = { connect: () => null, operations: { read: () => null } };
 const MYDB: SystemDraft = { name: 'mydb', workloads: ['register'], start: () => ['mydb'], client: CLIENT };
 const LEADS = { role: 'leader', term: 1 };

@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Endpoint, Node } from '../control/cluster.js';
 import { defineClient, type ClientParts } from './define-client.js';
 import { clientCode } from '../control/native-clients.js';
-import type { Run } from './system.js';
+import { testRun } from './testing/run.js';
 
 const never = new AbortController().signal;
 
@@ -31,7 +31,7 @@ async function observe<C>(
   more: Pick<ClientParts<C>, 'routes'> = {},
 ) {
   const nodes = await Promise.all(['n1', 'n2', 'n3'].map(startNode));
-  const run = { cluster: { nodes }, system: { name: 'echo', ports: ['client'] } } as unknown as Run;
+  const run = testRun({ cluster: { nodes }, system: { name: 'echo', ports: ['client'] } });
   const adapter = defineClient({
     ...more,
     connect: () => open(nodes),

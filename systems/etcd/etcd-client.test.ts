@@ -1,7 +1,8 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { realClock, type Call, type Client, type ClientContext, type Outcome, type Run } from '../../src/internal.js';
+import { realClock, type Call, type Client, type ClientContext, type Outcome } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { etcdClients } from './etcd-client.js';
 
 interface Asked {
@@ -54,14 +55,13 @@ function open(port: number, { options = {}, workload = 'register', promise }: Se
   const context = { process: 0, node: { endpoint: () => ({ host: '127.0.0.1', port }) } } as unknown as ClientContext;
   return etcdClients.open(
     context,
-    {
+    testRun({
       system: { name: 'etcd' },
       cluster: {},
-      clock: realClock(),
       systemOptions: options,
       workload,
       promise,
-    } as unknown as Run,
+    }),
     new AbortController().signal,
   );
 }

@@ -3,7 +3,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { EXIT, realClock, within, type Node, type Run } from '../../src/internal.js';
+import { EXIT, within, type Node } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { knownEtcd } from './known.js';
 
 // No time limit is reached, however slow the machine is.
@@ -68,7 +69,7 @@ async function start(cluster: Cluster, env: object = { ETCDCTL_USER: 'app:secret
   const nodes = [await member(cluster, 1), await member(cluster, 2, { env })] as const;
   const facts = await knownEtcd.inspect(nodes, soon());
   const system = knownEtcd.system(facts, () => false);
-  const run = { id: 'a', system, cluster: { nodes }, clock: realClock(), systemOptions: {} } as unknown as Run;
+  const run = testRun({ id: 'a', system, cluster: { nodes } });
   const client = await system.client.open({ node: nodes[0], process: 0, thread: 0 }, run, soon());
   onTestFinished(async () => client[Symbol.asyncDispose]());
   return {

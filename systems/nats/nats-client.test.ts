@@ -1,5 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { realClock, type Call, type Client, type ClientContext, type Outcome, type Run } from '../../src/internal.js';
+import {
+  realClock,
+  type Call,
+  type Client,
+  type ClientContext,
+  type Outcome,
+  type Capability,
+} from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { BREAK, FakeNats, NO_RESPONDERS, SILENCE, type Behaviour, type Published } from './testing/fake-server.js';
 import { natsClients } from './nats-client.js';
 
@@ -16,14 +24,14 @@ afterEach(() => server[Symbol.asyncDispose]());
 function open({
   workload = 'register',
   options = {},
-  needs = [] as string[],
+  needs = [] as Capability[],
   clock = realClock(),
 } = {}): Promise<Client> {
   const node = { endpoint: () => ({ host: '127.0.0.1', port: server.port }) };
   const context = { process: 0, thread: 0, node } as unknown as ClientContext;
   return natsClients.open(
     context,
-    {
+    testRun({
       id: 'r',
       clock,
       needs,
@@ -32,7 +40,7 @@ function open({
       workload,
       system: { name: 'nats' },
       systemOptions: options,
-    } as unknown as Run,
+    }),
     new AbortController().signal,
   );
 }
@@ -80,7 +88,7 @@ describe('a read that finds no stream', () => {
   /** Its timeouts never expire, so a slow machine cannot change an answer. */
   const clockAt = (now: () => number) => ({ ...realClock(), now, within: () => new AbortController().signal });
 
-  it.each([
+  it.each<[string, Capability[], ReturnType<typeof ack>[], boolean]>([
     ['creates it and returns nothing if it stays missing', ['power-loss'], [GONE, GONE], true],
     ['fails in a run without power failures', ['kill'], [GONE, GONE], false],
     ['fails at the first denial', ['power-loss'], [GONE], false],

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { realClock, type Node, type Run } from '../../src/internal.js';
+import { realClock, type Node } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { knownSqlDatabase } from '../sql/known.js';
 import { accounts, POSTGRES } from './known.js';
 
@@ -90,7 +91,7 @@ describe('a primary and a standby under Patroni', () => {
   it('does not count the claim of a deposed primary as another failover', async () => {
     const { system, nodes, primary } = await inspect({}, false);
     const clock = { now: () => 0 };
-    const run = { id: 'fl-1', system, workload: 'append', nemeses: [], clock, cluster: { nodes } } as unknown as Run;
+    const run = testRun({ id: 'fl-1', system, workload: 'append', clock, cluster: { nodes } });
     const leaders: string[] = [];
     for (const port of [0, 1, 0]) {
       Object.assign(primary, { port, timeline: ['00000009', '0000000A'][port] });
@@ -113,7 +114,7 @@ describe('a primary and a standby under Patroni', () => {
     const { system, nodes, sent } = await inspect({ synchronous_mode: true }, true);
     const promise = system.promise?.('append');
     const parts = { id: 'fl-1', system, workload: 'append', promise, nemeses: ['pause'] };
-    const run = { ...parts, clock: realClock(), cluster: { nodes } } as unknown as Run;
+    const run = testRun({ ...parts, clock: realClock(), cluster: { nodes } });
     await using client = await system.client.open({ node: nodes[1] as Node, process: 0, thread: 0 }, run, signal);
     const { node } = await client.invoke({ f: 'read', key: 'k', value: null }, signal);
     expect([promise, node, sent.at(-1)]).toEqual(['eventual', 'n0', expect.stringMatching(/^SELECT value FROM/)]);

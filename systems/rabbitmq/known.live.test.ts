@@ -1,6 +1,7 @@
 // @module-tag long
 import { expect, it, vi } from 'vitest';
-import { realClock, within, type Node, type Run } from '../../src/internal.js';
+import { within, type Node } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { longerRuns } from '../../tests/support/long-runs.js';
 import { knownRabbitmq } from './known.js';
 import { Listeners } from './listeners.js';
@@ -24,7 +25,7 @@ it("reads or probes a real broker's policy, and names its disk alarm", { timeout
   };
   const setUp = async (id: string, node: Node): Promise<void> => {
     const load = { rate: 10, timeMs: 10_000, nemeses: [], systemOptions: {}, log: () => undefined };
-    const run = { id, cluster: { nodes: [node] }, clock: realClock(), ...load } as unknown as Run;
+    const run = testRun({ id, cluster: { nodes: [node] }, ...load });
     await system.client.setup?.(run, within(120_000));
   };
   const isUp = async () => system.complete?.([nodeIn('plain', false)], within(20_000));
@@ -53,7 +54,7 @@ longerRuns(isInstalled ? undefined : 'the package rabbitmq-server is not install
     const system = knownRabbitmq.system({ summary: '', settings: { direct: true } }, () => false, true);
     await vi.waitFor(async () => system.complete?.([node], within(20_000)), { timeout: 240_000, interval: 500 });
     const load = { rate: 10, timeMs: 10_000, nemeses: [], systemOptions: {}, log: () => undefined };
-    const run = { id: 'a', cluster: { nodes: [node] }, clock: realClock(), ...load } as unknown as Run;
+    const run = testRun({ id: 'a', cluster: { nodes: [node] }, ...load });
     await system.client.setup?.(run, within(120_000));
     const leading = { role: 'leader', leader: 'n1', term: '1', gauges: { commit: expect.any(Number) as number } };
     await vi.waitFor(async () => expect(await system.status?.(node, run, within(20_000))).toEqual(leading), 20_000);

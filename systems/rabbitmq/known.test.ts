@@ -1,6 +1,7 @@
 // @module-tag own-process
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { EXIT, within, type Node, type Run } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import type { Broker } from './connection.js';
 import { knownRabbitmq } from './known.js';
 import type { Limits } from './policy.js';
@@ -52,7 +53,7 @@ async function start(
     log: () => undefined,
     ...more,
   };
-  const run = { id: 'a', system, cluster: { nodes: [node] }, clock, ...load } as unknown as Run;
+  const run = testRun({ id: 'a', system, cluster: { nodes: [node] }, clock, ...load });
   await system.client.setup?.(run, soon());
   const client = await system.client.open({ node, process: 0, thread: 0 }, run, soon());
   const call = (f: string, value: unknown = null) => client.invoke({ f, value }, soon());

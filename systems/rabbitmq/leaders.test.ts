@@ -1,7 +1,8 @@
 // @module-tag own-process
 import { expect, it, vi } from 'vitest';
 import { BORROWED_NODES, OWN_NODES } from '../../src/control/ownership.js';
-import type { ClientAdapter, Run } from '../../src/internal.js';
+import type { ClientAdapter } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { hasSlowManagement, leaderParts, leaderRanking } from './leaders.js';
 import { Listeners } from './listeners.js';
 
@@ -31,11 +32,10 @@ it.each([
     if (!works) throw new Error('no rabbitmqctl');
   });
   const nodes = ['n1', 'n2'].map((name) => ({ name, instance: { hosts: () => [name] } }));
-  const run = {
+  const run = testRun({
     cluster: { ownership: provider === 'attach' ? BORROWED_NODES : OWN_NODES, nodes },
     nemeses: ['kill'],
-    log: () => undefined,
-  } as unknown as Run;
+  });
   const isSlow = hasSlowManagement(version);
   const parts = leaderParts({} as ClientAdapter, { isSteered: false, hasManagement: true, isSlow });
   const { signal } = new AbortController();

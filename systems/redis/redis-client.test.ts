@@ -1,13 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import {
-  realClock,
-  type Call,
-  type Client,
-  type ClientContext,
-  type Node,
-  type Outcome,
-  type Run,
-} from '../../src/internal.js';
+import type { Call, Client, ClientContext, Node, Outcome, Run } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { redisClients } from './redis-client.js';
 import { FakeServer } from './testing/fake-server.js';
 
@@ -50,13 +43,12 @@ async function open(thread: number, options: object = {}, traits: Partial<Run> =
     });
     return { name: `n${index + 1}`, index, endpoint, announced: endpoint } as unknown as Node;
   });
-  const run = {
+  const run = testRun({
     cluster: { nodes },
-    clock: realClock(),
     workload: 'register',
     systemOptions: options,
     ...traits,
-  } as unknown as Run;
+  });
   return redisClients.open(
     { thread, process: thread, node: nodes[thread % 2] } as ClientContext,
     run,

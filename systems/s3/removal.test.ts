@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { BORROWED_NODES } from '../../src/control/ownership.js';
 import { testClock } from '../../clusters/sim/testing/clock.js';
-import type { Run } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { removeObjects } from './removal.js';
 import type { Session } from './session.js';
 
@@ -25,7 +25,7 @@ it("names the store's refusal, even if the time limit cuts a later attempt short
   };
   const run = { clock, cluster: { provider: 'attach', ownership: BORROWED_NODES, nodes: [{}] } };
 
-  const removal = removeObjects(session as unknown as Session, run as unknown as Run);
+  const removal = removeObjects(session as unknown as Session, testRun(run));
   await expect(removal).rejects.toThrow('cannot remove photos/run/: 403 AccessDenied');
   expect(attempts).toBe(2);
 });

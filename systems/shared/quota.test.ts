@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { ownershipOn } from '../../runner/registry/cluster-facts.js';
-import { MEBIBYTE, realClock, type ClientAdapter, type Node, type Run } from '../../src/internal.js';
+import { MEBIBYTE, type ClientAdapter, type Node } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { heedingQuota } from './quota.js';
 
 const { signal } = new AbortController();
@@ -12,10 +13,9 @@ function serverWith(used: number, limit: number, provider = 'at') {
   const setup = vi.fn();
   const inner = { setup, open: async () => ({ invoke: async () => ({ type: 'ok' }) }) } as unknown as ClientAdapter;
   const client = heedingQuota(inner, { setting: 'quota', usageAt: async () => usage });
-  const run = {
-    clock: realClock(),
+  const run = testRun({
     cluster: { provider, ownership: ownershipOn(provider), nodes: [node] },
-  } as unknown as Run;
+  });
   const start = async () => {
     await client.setup?.(run, signal);
     return client.open({ node, process: 0, thread: 0 }, run, signal);

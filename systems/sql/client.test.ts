@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { expect, it } from 'vitest';
-import { realClock, type Node, type Run } from '../../src/internal.js';
+import type { Node } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { postgresDialect, postgresTable } from '../postgres/dialect.js';
 import { sqlClients } from './client.js';
 import type { Driver } from './session.js';
@@ -35,7 +36,7 @@ async function clientAtReplica(workload = 'register', promise?: string) {
     readsEverywhere: (run) => run.workload === 'set',
   });
   const nodes = ['n1', 'n2'].map((name) => ({ name, instance: {} })) as Node[];
-  const run = { id: 'fl-1', workload, promise, clock: realClock(), cluster: { nodes }, system: {} } as unknown as Run;
+  const run = testRun({ id: 'fl-1', workload, promise, cluster: { nodes }, system: {} });
   const client = await adapter.open({ process: 0, thread: 0, node: nodes[1] as Node }, run, signal);
   const call = (f: string, value: unknown = 1) => client.invoke({ f, key: 'k', value }, signal);
   const disconnect = () => state.sockets.forEach((socket) => socket.destroy());

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { NeedsClient, realClock, type Node, type Run } from '../../src/internal.js';
+import { NeedsClient, realClock, type Node } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { MYSQL } from '../mariadb/known.js';
 import { POSTGRES } from '../postgres/known.js';
 import { knownSqlDatabase, type SqlDatabase } from './known.js';
@@ -33,7 +34,7 @@ async function inspect(original: SqlDatabase<Server>, servers: readonly Fake[], 
   /** Sets up a run, and returns the nodes that answer a write and a read of the last node's client. */
   const route = async (promise?: string): Promise<string> => {
     const parts = { id: 'a', workload: 'register', promise, nemeses: [], system };
-    const run = { ...parts, clock: realClock(), cluster: { nodes } } as unknown as Run;
+    const run = testRun({ ...parts, clock: realClock(), cluster: { nodes } });
     await system.client.setup?.(run, signal);
     await using client = await system.client.open({ process: 0, thread: 0, node: nodes.at(-1) as Node }, run, signal);
     const write = await client.invoke({ f: 'write', key: 'k', value: 1 }, signal);

@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { ownershipOn } from '../../runner/registry/cluster-facts.js';
-import { realClock, type Node, type Run } from '../../src/internal.js';
+import type { Node } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import * as mysql from '../mariadb/known.js';
 import * as postgres from '../postgres/known.js';
 import { knownSqlDatabase } from './known.js';
@@ -193,11 +194,10 @@ it.each([
   const dialect = { ...postgres.POSTGRES.dialect, driver: async () => async () => sql };
   const database = knownSqlDatabase({ ...postgres.POSTGRES, dialect });
   const { client } = database.system({ summary: '', settings: { account: 0 } }, () => false);
-  const run = {
+  const run = testRun({
     id: 'fl-1',
-    clock: realClock(),
     cluster: { provider, ownership: ownershipOn(provider), nodes: nodesWith([{}]) },
-  } as unknown as Run;
+  });
   const refusal = await client.setup?.(run, new AbortController().signal).catch(String);
   expect(isCreated ? 'created' : refusal).toContain(expected);
 });

@@ -12,6 +12,7 @@ import {
   type Run,
 } from '../../src/internal.js';
 import { logResult } from '../../src/plugin/log-results.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { scratchFolder } from '../../tests/support/command.js';
 import { PYTHON_PREAMBLE } from '../../tests/fixtures/programs/setting.js';
@@ -49,7 +50,7 @@ function runOf(exports: Exports, more: Partial<Run> = {}) {
     clock,
     nemeses: [],
   };
-  const run = { ...parts, log: () => undefined, livenessBoundMs: 150, ...more } as unknown as Run;
+  const run = testRun({ ...parts, log: () => undefined, livenessBoundMs: 150, ...more });
   onTestFinished(() => client.teardown?.(run));
   const open = async () => {
     const opened = await client.open({ process: 0, thread: 0, node: NODES[0] as Node }, run, within(60_000));
@@ -102,7 +103,7 @@ describe('the results of a log', () => {
   });
 
   it('mean the same in an adapter', async () => {
-    const run = { system: { name: 'broker' }, cluster: {}, operations: workloads['log']?.operations } as Run;
+    const run = testRun({ system: { name: 'broker' }, cluster: {}, operations: workloads['log']?.operations });
     const operations = { send: () => undefined, assign: () => undefined, poll: () => [{ offset: '3', value: '7' }] };
     const adapter = defineClient({ connect: () => 'db', operations, routes: false });
     const client = await adapter.open({ process: 0, thread: 0, node: NODES[0] as Node }, run, within(60_000));
@@ -169,7 +170,7 @@ faultline.serve(connect=nothing, log={"send": nothing, "poll": nothing, "join": 
   ])('in %s', (kind, prefix) => {
     async function outcomeOf(txn: () => unknown, value: unknown = STEPS) {
       if (kind === 'a client file') return (await runOf({ log: { ...transactionalLog(), txn } }).open())('txn', value);
-      const run = { system: { name: 'broker' }, cluster: {}, operations: workloads['log']?.operations } as Run;
+      const run = testRun({ system: { name: 'broker' }, cluster: {}, operations: workloads['log']?.operations });
       const adapter = defineClient({ connect: () => 'db', operations: { txn }, routes: false });
       const client = await adapter.open({ process: 0, thread: 0, node: NODES[0] as Node }, run, within(60_000));
       return client.invoke({ f: 'txn', value }, within(60_000));

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Node } from '../../src/control/cluster.js';
-import type { Run } from '../../src/plugin/system.js';
-import { realClock } from '../../src/time/clock.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { controlsOf } from './controls.js';
 import { readExports } from './exports.js';
 import type { FileNode } from './nodes.js';
@@ -57,7 +56,7 @@ describe('the exports', () => {
 describe('the calls', () => {
   const nodes = [1, 2].map((i) => ({ name: `n${i}`, endpoint: () => ({ host: `db${i}`, port: 1 }) }));
   const [first, second] = nodes as unknown as [Node, Node];
-  const run = { cluster: { nodes }, system: { ports: ['client'] }, clock: realClock() } as unknown as Run;
+  const run = testRun({ cluster: { nodes }, system: { ports: ['client'] } });
   const { signal } = new AbortController();
   const listed = (answer: unknown) =>
     controlsOf({ members: { ...members, list: () => answer } }).members?.list?.(first, run, signal);

@@ -7,8 +7,9 @@ import type { Node } from '../../src/control/cluster.js';
 import type { ClusterProvider } from '../../src/control/provider.js';
 import { reachOfFile } from '../../src/fence/reach.js';
 import { adminCallsOf, defineAdmin } from '../../src/plugin/admin.js';
-import type { Run, System } from '../../src/plugin/system.js';
+import type { System } from '../../src/plugin/system.js';
 import { realClock } from '../../src/time/clock.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { scratchFolder } from '../../tests/support/command.js';
 import { adapterTarget } from '../adapter-target.js';
@@ -49,10 +50,10 @@ async function subjectOf(exports: Exports, workload = 'register') {
   const { system } = adapterTarget(code.ownNodes?.name ?? 'none', provider, code, undefined);
   const store = await startStore();
   const node = { name: 'n1', endpoint: () => store, start: async () => undefined } as unknown as Node;
-  const run = {
+  const run = testRun({
     ...{ id: 'run1', seed: 1, system, workload, operations: workloads[workload]?.operations, nemeses: [] },
     ...{ cluster: { nodes: [node], provider: 'local' }, clock: realClock(), log: () => undefined },
-  } as unknown as Run;
+  });
   const end = async () => system.client.teardown?.(run);
   onTestFinished(end);
   const invoke = async (f: string, value: unknown = null) => {

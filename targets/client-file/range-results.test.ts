@@ -1,13 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import {
-  isQueryStep,
-  realClock,
-  within,
-  type FaultlineError,
-  type Node,
-  type RangeStep,
-  type Run,
-} from '../../src/internal.js';
+import { isQueryStep, within, type FaultlineError, type Node, type RangeStep } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { answers, applied, type Table } from '../../workloads/predicates/testing/store.js';
 import { readExports } from './exports.js';
 import { completedRanges } from './range-results.js';
@@ -68,14 +61,11 @@ async function complaintOf(exports: Record<string, unknown>, statements?: readon
     const { client, workloads } = systemOf(readExports('range-results.test.ts', { connect, ...exports }));
     const nodes = [{ name: 'n1', endpoint: () => ({ host: 'n1', port: 1 }) } as unknown as Node];
     const parts = { cluster: { nodes }, system: { ports: ['client'], recoveryMs: 20 }, workload: workloads[0] };
-    const run = {
+    const run = testRun({
       id: 'run1',
-      nemeses: [],
-      clock: realClock(),
-      log: () => undefined,
       statements,
       ...parts,
-    } as unknown as Run;
+    });
     onTestFinished(() => client.teardown?.(run));
     await client.setup?.(run, within(60_000));
     return 'no complaint';

@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { EXIT, realClock, within, type Node, type Run, type System } from '../../src/internal.js';
+import { EXIT, within, type Node, type System } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { readExports } from './exports.js';
 import type { FileNode } from './nodes.js';
 import { FileStatus } from './status.js';
@@ -12,7 +13,12 @@ const nodes = [1, 2, 3].map((n) => {
   const service = `db${n}`;
   const instance = { service, label: service, env: {}, argv: [], hosts: () => [service] };
   const endpoint = () => ({ host: '127.0.0.1', port: 7000 + n });
-  return { name: `n${n}`, endpoint, state: async () => 'running', instance: { ...instance, hasClients: true } };
+  return {
+    name: `n${n}`,
+    endpoint,
+    state: async () => 'running' as const,
+    instance: { ...instance, hasClients: true },
+  };
 }) as unknown as readonly [Node, Node, Node];
 
 /** Adds the status of a file to a system that has these parts. */
@@ -21,7 +27,7 @@ function runOf(exports: Exports, parts: Partial<System> = {}, more: object = {})
   if (file.status === undefined) throw new Error('the file has no status');
   const status = new FileStatus(file.path, file.status, file.primary !== undefined);
   const system = status.addTo({ name: 'db', ports: ['client'], recoveryMs: 1, client: {}, ...parts } as System);
-  const run = { system, cluster: { nodes }, clock: realClock(), log: () => undefined, ...more } as unknown as Run;
+  const run = testRun({ system, cluster: { nodes }, ...more });
   onTestFinished(async () => system.client.teardown?.(run));
   return {
     system,

@@ -13,9 +13,9 @@ import {
   type Endpoint,
   type FaultlineError,
   type Node,
-  type Run,
   type Workload,
 } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { withDefaults } from '../../workloads/index.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { learnSecretsOfNodes } from '../../runner/shared/node-secrets.js';
@@ -66,7 +66,7 @@ async function runOf(exports: Exports, { shared = true, provider = 'attach' } = 
     ...realClock(),
     within: (ms: number, ...all: AbortSignal[]) => within(ms < 2000 ? ms : 60_000, ...all),
   };
-  const run = { id: 'run1', clock, log: () => undefined, ...parts } as unknown as Run;
+  const run = testRun({ id: 'run1', clock, ...parts });
   const teardown = async () => system.client.teardown?.(run);
   onTestFinished(() => teardown().catch(() => undefined));
   const open = (ms = 60_000) => system.client.open({ process: 0, thread: 0, node: nodes[0] as Node }, run, within(ms));
@@ -76,11 +76,11 @@ async function runOf(exports: Exports, { shared = true, provider = 'attach' } = 
   /** Tries the file with clients at one node, or at both. */
   const tryAt = (index?: number) => {
     const views = nodes.map((node, i) => {
-      const instance = { ...node.instance, hasClients: i === index, isImplied: true };
+      const instance = { ...node.instance, hasClients: i === index, isImplied: true as const };
       return { name: node.name, endpoint: (port: string) => node.endpoint(port), instance };
     });
     const cluster = { provider, ownership: ownershipOn(provider), nodes: index === undefined ? nodes : views };
-    return tryFile(file, { ...run, id: `trial${index}`, cluster } as unknown as Run, run.id, within(60_000));
+    return tryFile(file, testRun({ ...run, id: `trial${index}`, cluster }), run.id, within(60_000));
   };
   return {
     tryAt,

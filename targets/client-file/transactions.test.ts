@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { realClock, within, type FaultlineError, type Node, type Run } from '../../src/internal.js';
+import { within, type FaultlineError, type Node } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { readExports } from './exports.js';
 import { systemOf } from './system.js';
 import { outcomeOf } from './values.js';
@@ -63,7 +64,7 @@ function runOf(exports: Exports, recoveryMs = 20) {
   const system = systemOf(readExports(FILE, { connect, ...exports }));
   const nodes = ['n1', 'n2'].map((name) => ({ name, endpoint: () => ({ host: name, port: 1 }) }) as unknown as Node);
   const parts = { cluster: { nodes }, system: { ports: ['client'], recoveryMs }, workload: system.workloads[0] };
-  const run = { id: 'run1', nemeses: [], clock: realClock(), log: any, ...parts } as unknown as Run;
+  const run = testRun({ id: 'run1', log: any, ...parts });
   onTestFinished(() => system.client.teardown?.(run));
   return { system, nodes, run };
 }
@@ -177,8 +178,8 @@ describe('a long reader', () => {
     [{ extraSteps: ['pause'] }, true],
   ])('runs with the exports %j: %s', (exports, pauses) => {
     const { client } = systemOf(readExports(FILE, { connect, txn: withoutBegin(), ...exports }));
-    expect(client.pauses?.({ operations: { txn: {} } } as unknown as Run)).toBe(pauses);
-    expect(client.pauses?.({ operations: { balances: {} } } as unknown as Run)).toBe(false);
+    expect(client.pauses?.(testRun({ operations: { txn: {} } }))).toBe(pauses);
+    expect(client.pauses?.(testRun({ operations: { balances: {} } }))).toBe(false);
   });
 
   it.each(['read', 'step'])('has a step for its pause, and may return one result for each %s', async (each) => {

@@ -1,6 +1,7 @@
 import { deflateSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { realClock, within, type Node, type Run } from '../../src/internal.js';
+import { within, type Node } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { readExports } from './exports.js';
 import { systemOf } from './system.js';
 import { ValueSizes } from './value-sizes.js';
@@ -98,14 +99,11 @@ function runOf(workload: string, settings: object, stored: (value: unknown) => u
   const system = systemOf(readExports('value-sizes.test.ts', { ...exports, ...settings }));
   const node = { name: 'n1', endpoint: () => ({ host: 'n1', port: 1 }) } as unknown as Node;
   const parts = { cluster: { nodes: [node] }, system: { ports: ['client'], recoveryMs: 20 }, workload };
-  const run = {
+  const run = testRun({
     id: 'run1',
-    nemeses: [],
     seed: 1,
-    clock: realClock(),
-    log: () => undefined,
     ...parts,
-  } as unknown as Run;
+  });
   onTestFinished(() => system.client.teardown?.(run));
   const call = async (f: string, value: unknown = null) => {
     await using client = await system.client.open({ process: 0, thread: 0, node }, run, within(60_000));

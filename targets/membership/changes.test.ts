@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { testClock } from '../../clusters/sim/testing/clock.js';
 import type { Node } from '../../src/control/cluster.js';
 import type { MemberCalls } from '../../src/plugin/known-database.js';
-import type { Members, Run, System } from '../../src/plugin/system.js';
+import type { Members, System } from '../../src/plugin/system.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import type { MemberChanges } from './changes.js';
 import { withMembers } from './system.js';
 
@@ -32,7 +33,7 @@ function cluster(change: (usual: MemberCalls) => Partial<MemberCalls> = () => ({
     client: { open: async () => ({ invoke: async () => ({ type: 'ok', value: null }) }) },
   } as unknown as System;
   const system = withMembers(plain, { ...usual, ...change(usual) });
-  const run = { clock, system, cluster: { nodes, net } } as unknown as Run;
+  const run = testRun({ clock, system, cluster: { nodes, net } });
   const members = system.members as Members;
   return {
     ...{ run, nodes, voters, stopped, events, net },

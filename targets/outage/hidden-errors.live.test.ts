@@ -2,7 +2,8 @@
 import { connect as dial } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, it, type TestContext } from 'vitest';
-import { defineClient, failed, messageOf, realClock, within, type Endpoint, type Run } from '../../src/internal.js';
+import { defineClient, failed, messageOf, within, type Endpoint } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { registerWorkload } from '../../workloads/register/index.js';
 import { AdapterSession } from '../adapter/session.js';
 import { tryAdapter } from '../adapter/trial.js';
@@ -56,9 +57,8 @@ async function runOn(test: TestContext, system: object) {
   const stores = [first, await startStore(first.data, test)];
   const nodes = stores.map(({ host, port }, index) => ({ name: `n${index + 1}`, endpoint: () => ({ host, port }) }));
   const lines: string[] = [];
-  const run = {
+  const run = testRun({
     id: test.task.id,
-    clock: realClock(),
     log: (line: string) => lines.push(line),
     cluster: { nodes, provider: 'local' },
     system: { name: 'store', ports: ['client'], recoveryMs: 2000, ...system },
@@ -68,7 +68,7 @@ async function runOn(test: TestContext, system: object) {
     nemeses: ['pause'],
     needs: ['pause'],
     callTimeoutMs: 2000,
-  } as unknown as Run;
+  });
   return { run, stores, lines };
 }
 

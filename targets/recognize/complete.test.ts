@@ -1,8 +1,9 @@
 import { expect, it, vi } from 'vitest';
 import { ownershipOn } from '../../runner/registry/cluster-facts.js';
 import { testClock } from '../../clusters/sim/testing/clock.js';
-import { EXIT, SeparateServers, type Call, type DeployedSystem, type Outcome, type Run } from '../../src/internal.js';
+import { EXIT, SeparateServers, type Call, type DeployedSystem, type Outcome } from '../../src/internal.js';
 import { FaultlineError } from '../../src/errors.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { setUpWhenComplete, whileForming } from './complete.js';
 
@@ -12,10 +13,10 @@ function setUp(invoke: (call: Call) => Promise<Outcome>, workload = 'set', more 
   const cluster = {
     provider: 'at',
     ownership: ownershipOn('at'),
-    nodes: [{ name: 'n1', state: async () => 'running' }],
+    nodes: [{ name: 'n1', state: async () => 'running' as const }],
     ...more,
   };
-  const run = { clock, cluster, system: { client: {} }, nemeses: [], workload, concurrency: 1 } as unknown as Run;
+  const run = testRun({ clock, cluster, workload, concurrency: 1 });
   const client = { open: async () => ({ invoke, [Symbol.asyncDispose]: async () => undefined }) };
   return setUpWhenComplete(
     { client, workloads: [workload] } satisfies DeployedSystem,

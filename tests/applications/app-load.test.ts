@@ -18,8 +18,8 @@ import {
   type Op,
   type Operation,
   type Outcome,
-  type Run,
 } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 
 const CLIENTS = 16;
 const SETTLE_MS = 20_000;
@@ -60,7 +60,7 @@ async function played(server: Server, { test, usualMs = {}, loadMs = 2000, onKil
   const clock = testClock();
   const sizes = { concurrency: CLIENTS, rate: 200, timeMs: 240_000, callTimeoutMs: TIMEOUT_MS };
   const place = { clock, cluster: { nodes: [{ name: 'n1' }] }, random: Random.fromSeed(1) };
-  const run = { ...sizes, ...place, livenessBoundMs: SETTLE_MS } as unknown as Run;
+  const run = testRun({ ...sizes, ...place, livenessBoundMs: SETTLE_MS });
 
   const { requestMs } = survey.limitsFor({ ...sizes, adaptsTimeout: true }, 1);
   const ops: Op[] = [];

@@ -5,8 +5,9 @@ import { promisesOf } from '../../checkers/model-table.js';
 import { checkerOf } from '../../runner/registry/built-ins.js';
 import { standing } from '../../runner/run/judge/interim.js';
 import { JOIN, type Membership } from '../../src/history/log/transactions.js';
-import { gen, History, type CheckContext, type Op, type Outcome, type Run } from '../../src/internal.js';
+import { gen, History, type CheckContext, type Op, type Outcome } from '../../src/internal.js';
 import { partialIn, transactionOutcome, withPartialResults } from '../../src/plugin/log-transactions.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { transactionalLog, type Bug, type Db } from '../../targets/client-file/testing/transactional-log.js';
 import { logWorkload } from '../../workloads/log/index.js';
 
@@ -43,7 +44,7 @@ function modelOf(setting: Setting): (call: gen.SimulatedCall) => gen.SimulatedOu
 function historyOf(setting: Setting, seed: number, operations = ['send', 'poll', JOIN, 'txn']): readonly Op[] {
   const { concurrency = 6 } = setting;
   const nodes = NODES.slice(0, concurrency);
-  const run = { concurrency, cluster: { nodes }, system: { client: { operations } } } as unknown as Run;
+  const run = testRun({ concurrency, cluster: { nodes }, system: { client: { operations } } });
   const load = gen.limit(600, logWorkload.generator(run));
   const phases = gen.phases(load, gen.timeLimit(BOUND_MS, logWorkload.final(run, [])));
   return gen.simulate(gen.clients(phases), { threads: concurrency, seed, model: modelOf(setting) }).ops;

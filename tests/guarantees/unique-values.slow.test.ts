@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SimClock } from '../../clusters/sim/clock.js';
-import { gen, type Op, type Run, type Workload } from '../../src/internal.js';
+import { gen, type Op, type Workload } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { interpret } from '../../runner/run/record/interpreter.js';
 import { Recorder } from '../../runner/run/record/recorder.js';
 import { appendWorkload } from '../../workloads/append/index.js';
@@ -36,7 +37,7 @@ async function historyOf(
   workload: Workload,
   { seed, threads, together, openMs, lostEvery }: Load,
 ): Promise<readonly Op[]> {
-  const run = { concurrency: threads, cluster: { nodes: [{}] }, system: { client: {} } } as unknown as Run;
+  const run = testRun({ concurrency: threads, cluster: { nodes: [{}] } });
   const clock = new SimClock();
   const ops: Op[] = [];
   const recorder = new Recorder(clock, (op) => ops.push(op));

@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { run as interpreted } from '../../runner/run/record/testing/interpreted.js';
 import { checkerOf } from '../../checkers/index.js';
 import { CONTEXT } from '../../checkers/testing/script.js';
-import { gen, History, type Node, type Run, type Workload } from '../../src/internal.js';
+import { gen, History, type Node, type Workload } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { meterFor } from '../../systems/s3/budget.js';
 import { S3Client } from '../../systems/s3/client.js';
 import { knownS3 } from '../../systems/s3/known.js';
@@ -32,7 +33,7 @@ async function clientsOf(server: S3Server, meter?: ReturnType<typeof meterFor>) 
 async function judged(settings: ServerSettings, workload: Workload = objectStoreWorkload, operations = 700) {
   await using server = await S3Server.start(settings);
   const { node, open } = await clientsOf(server);
-  const load = workload.generator({ cluster: { nodes: [node] } } as unknown as Run);
+  const load = workload.generator(testRun({ cluster: { nodes: [node] } }));
   const generator = gen.clients(gen.limit(operations, load));
   const { ops } = await interpreted({ generator, threads: 6, openClient: async () => open() });
   const { valid, summary, anomalies, details } = await checkerOf(workload.checkers[0]!).check(

@@ -10,7 +10,8 @@ import { postgresSystem } from '../../systems/postgres/index.js';
 import { freePorts } from '../../systems/shared/testing/free-ports.js';
 import { sqlClients } from '../../systems/sql/client.js';
 import { SqlSession, type Driver } from '../../systems/sql/session.js';
-import { realClock, within, type Node, type Run } from '../../src/internal.js';
+import { within, type Node } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { repeatIfUnknown } from '../support/repeat.js';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
@@ -44,7 +45,7 @@ async function startServer() {
     },
   } as unknown as Node;
   const system = { system: postgresSystem, systemOptions: postgresSystem.options.parse({}) };
-  const run = { id: 'fl-1', clock: realClock(), cluster: { nodes: [node] }, ...system } as unknown as Run;
+  const run = testRun({ id: 'fl-1', cluster: { nodes: [node] }, ...system });
   await postgresSystem.install?.(node, run);
   await postgresSystem.start(node, run);
   await postgresSystem.ready(node, run, within(60_000));

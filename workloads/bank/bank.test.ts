@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { checkerOf } from '../../runner/registry/built-ins.js';
 import { CONTEXT } from '../../checkers/testing/script.js';
-import { BANK, gen, History, type Op, type Run } from '../../src/internal.js';
+import { BANK, gen, History, type Op } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { bankWorkload } from './index.js';
 
-const RUN = { concurrency: 4, system: { client: {} } } as Run;
+const RUN = testRun({ concurrency: 4 });
 const LOAD = 600;
 
 type Flaw = 'none' | 'lag' | 'torn' | 'unchecked' | 'idle' | 'forgets' | 'repeats' | 'applies-failed';

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { followersChecker } from '../../checkers/log/followers.js';
 import { log } from '../../checkers/log/index.js';
-import { COMPACTED, FOLLOWERS, gen, History, type CheckContext, type Op, type Run } from '../../src/internal.js';
+import { COMPACTED, FOLLOWERS, gen, History, type CheckContext, type Op } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { followersLoad } from './followers.js';
 import { logWorkload } from './index.js';
 
@@ -101,7 +102,7 @@ describe('the followers of a log', () => {
 
 it('the workload log reads on after a compaction, and says what it could not check', async () => {
   const nodes = Array.from({ length: NODES }, () => ({}));
-  const run = { concurrency: 6, cluster: { nodes }, system: { client: { operations: OPERATIONS } } } as unknown as Run;
+  const run = testRun({ concurrency: 6, cluster: { nodes }, system: { client: { operations: OPERATIONS } } });
   const phases = gen.phases(
     gen.limit(600, logWorkload.generator(run)),
     gen.timeLimit(60_000, logWorkload.final(run, [])),

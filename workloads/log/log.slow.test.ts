@@ -3,7 +3,8 @@ import { checkerOf } from '../../runner/registry/built-ins.js';
 import { judge } from '../../checkers/combine.js';
 import { promisesOf } from '../../checkers/model-table.js';
 import { exactNumber } from '../../src/history/exact-number.js';
-import { gen, History, withoutBigints, type CheckContext, type Op, type Run } from '../../src/internal.js';
+import { gen, History, withoutBigints, type CheckContext, type Op } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { logWorkload } from './index.js';
 
 type Bug = 'loses' | 'cuts-tail' | 'repeats' | 'reorders' | 'skips' | 'skips-for-group' | 'stalls' | 'drops-marker';
@@ -67,7 +68,7 @@ async function verdictOf(setting: Setting, seed = 1) {
   const { nodes: count = 3, concurrency = 6, isFull, promise = 'exactly-once+fifo' } = setting;
   const nodes = Array.from({ length: count }, (_, n) => ({ name: `n${n + 1}` }));
   const operations = isFull ? Object.keys(logWorkload.operations).filter((f) => f !== 'join') : ['send', 'poll'];
-  const run = { concurrency, cluster: { nodes }, system: { client: { operations } } } as unknown as Run;
+  const run = testRun({ concurrency, cluster: { nodes }, system: { client: { operations } } });
   const load = gen.limit(500, logWorkload.generator(run));
   const phases = gen.phases(load, gen.timeLimit(BOUND_MS, logWorkload.final(run, [])));
   const recorded = gen.simulate(gen.clients(phases), { threads: concurrency, seed, model: broker(setting) }).ops;

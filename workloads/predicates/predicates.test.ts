@@ -11,12 +11,13 @@ import {
   type Op,
   type Run,
 } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { isOpening } from './group.js';
 import { predicatesWorkload as workload } from './index.js';
 import { answers, applied, type Table } from './testing/store.js';
 
 const THREADS = 6;
-const RUN = { concurrency: THREADS, cluster: { nodes: [{}] }, system: { client: {} } } as unknown as Run;
+const RUN = testRun({ concurrency: THREADS, cluster: { nodes: [{}] } });
 const CONTEXT = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29, nodes: [], nemeses: [], livenessBoundMs: 1000 };
 
 /** Runs the load and the final phase on a serial store that loses some answers, and `refuses` some calls. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { queue } from '../../checkers/queue/index.js';
 import { gen, History, type Op, type Run } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { queueWorkload } from './index.js';
 
 const THREADS = 6;
@@ -31,7 +32,7 @@ function leasingBroker(bug: Setup['bug']): (call: gen.SimulatedCall) => unknown 
 }
 
 function runOf(operations: Setup['operations']): Run {
-  return { concurrency: THREADS, system: { client: { operations } } } as unknown as Run;
+  return testRun({ concurrency: THREADS, system: { client: { operations } } });
 }
 
 function simulate({ operations, bug, seed = 1 }: Setup): readonly Op[] {

@@ -9,7 +9,8 @@ import {
   type StoreOptions,
 } from '../../checkers/isolation/testing/store-options.js';
 import { CONTEXT } from '../../checkers/testing/script.js';
-import { gen, History, Random, type CheckResult, type Op, type Run, type Workload } from '../../src/internal.js';
+import { gen, History, Random, type CheckResult, type Op, type Workload } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { listAppendWorkload } from '../list-append/index.js';
 import { multiRegisterWorkload } from '../multi-register/index.js';
 
@@ -17,9 +18,7 @@ const CLIENTS = 8;
 
 /** Runs a workload's transactions step by step against the simulated store, and judges them at `level`. */
 function judged(workload: Workload, options: StoreOptions, level: string): Promise<CheckResult> {
-  const load = gen.clients(
-    gen.limit(1500, workload.generator({ concurrency: CLIENTS, system: { client: {} } } as Run)),
-  );
+  const load = gen.clients(gen.limit(1500, workload.generator(testRun({ concurrency: CLIENTS }))));
   const calls = gen.simulate(load, { threads: 1, seed: 1 }).ops.filter(({ type }) => type === 'invoke');
   const random = Random.fromSeed(1);
   const engine = new Engine(

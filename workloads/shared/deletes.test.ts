@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest';
-import { DELETE_KEY, gen, isDoomed, type Op, type Run } from '../../src/internal.js';
+import { DELETE_KEY, gen, isDoomed, type Op } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { withDeletes } from './deletes.js';
 
 /** The invocations on doomed keys in 40 s, at 100 operations a second. */
 function play(outcomeOfWrites: 'ok' | 'info'): readonly Op[] {
   const usual = gen.cycle(gen.concat({ f: 'write', key: 'k0', value: 1 }, { f: 'read', key: 'k0', value: null }));
-  const load = gen.timeLimit(40_000, gen.stagger(10, withDeletes({ deletes: true } as Run, 'write', usual)));
+  const load = gen.timeLimit(40_000, gen.stagger(10, withDeletes(testRun({ deletes: true }), 'write', usual)));
   const model = ({ f }: { f: string }) => ({ type: f === 'write' ? outcomeOfWrites : 'ok', latencyMs: 1 });
   const { ops } = gen.simulate(gen.clients(load), { threads: 4, seed: 1, model });
   return ops.filter(({ type, key }) => type === 'invoke' && isDoomed(key));

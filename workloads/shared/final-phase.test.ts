@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { gen, type Run } from '../../src/internal.js';
+import { gen } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { finalPhase } from './final-phase.js';
 
-const RUN = { concurrency: 3, cluster: { nodes: [{}, {}, {}] } } as unknown as Run;
+const RUN = testRun({ concurrency: 3, cluster: { nodes: [{}, {}, {}] } });
 
 describe('the final phase', () => {
   it('retries with pauses until a service that fails fast has recovered', () => {

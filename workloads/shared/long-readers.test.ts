@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { changesData, gen, isLongReader, stepsOf, type Op, type Run } from '../../src/internal.js';
+import { changesData, gen, isLongReader, stepsOf, type Op } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { listAppendWorkload } from '../list-append/index.js';
 
 const NODES = 3;
@@ -8,7 +9,7 @@ const seconds = ({ time }: Op): number => time / 1e9;
 /** Returns the invocations of a load, in which every long reader takes as long as it pauses. */
 function invocations({ timeMs = 60_000, concurrency = 6, pauses = true } = {}): readonly Op[] {
   const cluster = { nodes: Array.from({ length: NODES }, () => ({})) };
-  const run = { timeMs, concurrency, cluster, system: { client: { pauses: () => pauses } } } as unknown as Run;
+  const run = testRun({ timeMs, concurrency, cluster, system: { client: { pauses: () => pauses } } });
   const { ops } = gen.simulate(gen.clients(gen.timeLimit(timeMs, gen.stagger(10, listAppendWorkload.generator(run)))), {
     threads: concurrency,
     seed: 1,

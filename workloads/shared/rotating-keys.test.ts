@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { gen, type Run } from '../../src/internal.js';
+import { gen } from '../../src/internal.js';
 import { widened } from '../../src/generator/context.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { registerWorkload } from '../register/index.js';
 import { readsAndChanges, rotatingKeys } from './rotating-keys.js';
 
@@ -15,11 +16,10 @@ function load(concurrency: number, nodes = NODES): readonly gen.SimulatedCall[] 
     const hangs = call.f !== 'read' && Number(call.process) % nodes === CUT_OFF;
     return hangs ? { type: 'info', latencyMs: 5000 } : { type: 'ok', value: call.value, latencyMs: 1 };
   };
-  const run = {
+  const run = testRun({
     concurrency,
     cluster: { nodes: Array.from({ length: nodes }, () => ({})) },
-    system: { client: {} },
-  } as unknown as Run;
+  });
   gen.simulate(gen.clients(gen.timeLimit(3000, gen.stagger(10, registerWorkload.generator(run)))), {
     threads: concurrency,
     seed: 1,
@@ -50,7 +50,7 @@ describe('a load on rotating keys', () => {
 
   it('keeps its keys during the outage of a system that fails over slowly', () => {
     const keysOf = (system: object): number => {
-      const run = { rereads: true, keys: 2, cluster: { nodes: [{}] }, system } as unknown as Run;
+      const run = testRun({ rereads: true, keys: 2, cluster: { nodes: [{}] }, system });
       const work = gen.clients(
         gen.limit(
           500,

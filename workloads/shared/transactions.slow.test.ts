@@ -2,21 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { checkerOf } from '../../runner/registry/built-ins.js';
 import { cut, nemesis } from '../../checkers/testing/run-events.js';
 import { CONTEXT, history } from '../../checkers/testing/script.js';
-import {
-  changesData,
-  gen,
-  History,
-  stepsOf,
-  type CheckResult,
-  type Op,
-  type Run,
-  type Workload,
-} from '../../src/internal.js';
+import { changesData, gen, History, stepsOf, type CheckResult, type Op, type Workload } from '../../src/internal.js';
+import { testRun } from '../../src/plugin/testing/run.js';
 import { listAppendWorkload } from '../list-append/index.js';
 import { multiRegisterWorkload } from '../multi-register/index.js';
 
 const NODES = 2;
-const RUN = { concurrency: 4, cluster: { nodes: [{}, {}] }, system: { client: {} } } as unknown as Run;
+const RUN = testRun({ concurrency: 4, cluster: { nodes: [{}, {}] } });
 const LOAD = 900;
 
 type State = ReadonlyMap<string, unknown>;

@@ -4,7 +4,7 @@ import type { Reply, Statement, StatementGate, StatementTap } from '../../../src
 import { HELD, type SteppingPlan } from '../../../src/history/holds.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Director } from '../../../src/plugin/director.js';
-import type { Run } from '../../../src/plugin/system.js';
+import { testRun } from '../../../src/plugin/testing/run.js';
 import { readAppFile, SETUP } from '../../file.js';
 import { Caller } from '../../play/caller.js';
 import { scenariosIn } from '../../play/closing.js';
@@ -150,7 +150,7 @@ export class World implements StatementTap {
     const cluster = { nodes: [node], statements: this };
     const run = { clock: this.clock, rate: 0, concurrency: 2, system, cluster, announce };
     const stepping = new Stepping(file, survey, { timeMs: 30_000, hasFaults: true, ...plan });
-    const caller = new Caller(run as unknown as Run, director);
+    const caller = new Caller(testRun(run), director);
     try {
       await stepping.open(caller);
       if (race !== undefined) await stepping.explain(caller, [{ test, scenarios: scenariosIn(race) }]);

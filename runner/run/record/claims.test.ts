@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import type { Node, ProgramState } from '../../../src/control/cluster.js';
 import { MAX_GROUPS } from '../../../src/plugin/statuses.js';
-import type { NodeStatus, Run, System } from '../../../src/plugin/system.js';
+import type { NodeStatus, System } from '../../../src/plugin/system.js';
 import { realClock } from '../../../src/time/clock.js';
+import { testRun } from '../../../src/plugin/testing/run.js';
 import { ClaimWatch } from './claims.js';
 import { Recorder } from './recorder.js';
 
@@ -27,7 +28,7 @@ function watched(traits: Partial<System> = {}) {
     /** A list has the answers to successive requests. */
     ask(answer: NodeStatus | NodeStatus[] | Promise<NodeStatus>, cluster = {}) {
       next = answer;
-      return watch.system.status?.(node, { cluster } as Run, new AbortController().signal);
+      return watch.system.status?.(node, testRun({ cluster }), new AbortController().signal);
     },
     restart(from: ProgramState = 'stopped') {
       state = from;

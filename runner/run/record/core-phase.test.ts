@@ -4,6 +4,7 @@ import { rememberGroups } from '../../../src/plugin/known-groups.js';
 import { Random } from '../../../src/random/random.js';
 import { AILMENTS, Ailments, drawCore, type Ailment } from './core-phase.js';
 import type { Run } from '../../../src/plugin/system.js';
+import { testRun } from '../../../src/plugin/testing/run.js';
 
 /** A stub run that records the actions on its nodes. */
 function runOf(
@@ -17,23 +18,24 @@ function runOf(
     disk: {
       slow: async () => {
         done.push(`slow ${name}`);
-        return { end: async () => void done.push(`fast ${name}`) };
+        return { end: async () => ({ observed: done.push(`fast ${name}`) > 0 }) };
       },
     },
   });
   const net = {
-    apply: async (owner: string, faults: readonly LinkFault[]) =>
-      void done.push(`${owner}: ${faults.map(({ from, to, drop }) => `${from}>${to} ${drop}`).join(', ')}`),
+    apply: async (owner: string, faults: readonly LinkFault[]) => {
+      done.push(`${owner}: ${faults.map(({ from, to, drop }) => `${from}>${to} ${drop}`).join(', ')}`);
+      return {};
+    },
     clear: async (owner: string) => void done.push(`${owner} cleared`),
   };
   const nodes = Array.from({ length: count }, (_, i) => node(`n${i + 1}`));
   const cluster = { nodes, net, supports: () => slowDisks };
   return {
-    run: {
+    run: testRun({
       cluster,
       system: quorum === undefined ? { oneLeaderPerTerm: true } : { quorum: () => quorum },
-      systemOptions: {},
-    } as unknown as Run,
+    }),
     done,
   };
 }
@@ -60,14 +62,14 @@ describe('the quorum of the core phase', () => {
   });
 
   it('is not drawn for a system that may have shards, until it reports them', () => {
-    const run = { ...runOf(5).run, system: {} } as Run;
+    const run = testRun({ ...runOf(5).run, system: {} });
     expect(drawCore(run, Random.fromSeed(1), 'n1')).toBeUndefined();
     rememberGroups(run, { a: ['n1', 'n2', 'n3', 'n4', 'n5'] });
     expect(drawCore(run, Random.fromSeed(1), 'n1')?.core).toHaveLength(3);
   });
 
   it('has no killed node beside it if the system keeps its data in memory', () => {
-    const run = { ...runOf(5).run, system: { durable: false, oneLeaderPerTerm: true } } as Run;
+    const run = testRun({ ...runOf(5).run, system: { durable: false, oneLeaderPerTerm: true } });
     const drawn = Array.from({ length: 50 }, (_, seed) => drawCore(run, Random.fromSeed(seed), 'n1')?.ailments ?? {});
     expect(drawn.flatMap(Object.values)).not.toContain('killed');
   });
@@ -148,15 +150,15 @@ describe('the core phase', () => {
         return { by: 'test', end: async () => ({ observed: ++ended > 0, evidence: '' }) };
       },
     };
-    const run = {
+    const run = testRun({
       cluster: {
         nodes: [
           { name: 'n1', disk },
           { name: 'n2', disk },
         ],
-        net: { apply: async () => undefined, clear: async () => undefined },
+        net: { apply: async () => ({}), clear: async () => undefined },
       },
-    } as unknown as Run;
+    });
     const phase = new Ailments(run, { core: ['n2'], ailments: { n1: 'disk' } });
     await phase.begin();
     // A long finite delay would not work, because a sync in progress always waits out its delay.

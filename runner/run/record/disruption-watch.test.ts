@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { changesData, gen, type Op, type Run } from '../../../src/internal.js';
+import { changesData, gen, type Op } from '../../../src/internal.js';
+import { testRun } from '../../../src/plugin/testing/run.js';
 import { nemeses, workloads } from '../../registry/built-ins.js';
 import { lookUp } from '../../shared/suggest.js';
 import { DisruptionWatch } from './disruption-watch.js';
@@ -19,7 +20,7 @@ function simulate(name: string, outage: Outage, isWatched = true) {
   const watch = new DisruptionWatch([lookUp('nemesis', 'kill', nemeses)]);
   const disruptions = isWatched ? () => watch.current : undefined;
   const setup = { concurrency: THREADS, keys: 2, cluster: { nodes: [{}] }, system: { client: {} } };
-  const run = { ...setup, disruptions } as unknown as Run;
+  const run = testRun({ ...setup, disruptions });
   const workload = lookUp('workload', name, workloads);
   const kills = gen.concat(gen.sleep(AT.start), gen.delay(PERIOD_MS, gen.repeat({ f: 'start', value: null })));
   const all = gen.any(gen.clients(gen.stagger(25, workload.generator(run))), gen.onNemesis('kill', kills));
@@ -87,7 +88,7 @@ describe('the last write before a crash', () => {
 it('leaves the keys that were in use alone once a nemesis wants their writes kept', () => {
   const watch = new DisruptionWatch([]);
   const setup = { concurrency: THREADS, cluster: { nodes: [{}] }, system: { client: {} } };
-  const run = { ...setup, disruptions: () => watch.current } as unknown as Run;
+  const run = testRun({ ...setup, disruptions: () => watch.current });
   let calls = 0;
   const load = gen.onUpdate(gen.limit(100, lookUp('workload', 'register', workloads).generator(run)), (rest, event) => {
     if (event.type === 'invoke' && ++calls === 50) watch.keepWrites();

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import type { Run } from '../../../src/plugin/system.js';
+import { testRun } from '../../../src/plugin/testing/run.js';
 import { isolationHint } from './isolation.js';
 
-const IN_NAMESPACES = {
+const IN_NAMESPACES = testRun({
   cluster: { provider: 'local', supports: () => true, nodes: [] },
   system: { needs: ['addresses'], ports: ['client'] },
-} as unknown as Run;
+});
 
 it.each([
   "Error [ERR_MODULE_NOT_FOUND]: Cannot find package 'classic-level' imported from /data/.server.mjs",

@@ -4,6 +4,7 @@ import { realClock } from '../../../src/time/clock.js';
 import { unhealthyLinks, LinkUse } from './links.js';
 import type { Run } from '../../../src/plugin/system.js';
 import type { Cluster } from '../../../src/control/cluster.js';
+import { testRun } from '../../../src/plugin/testing/run.js';
 
 const LINKS: readonly LinkName[] = [
   { from: 'n1', to: 'n2' },
@@ -25,7 +26,7 @@ function run(received: (link: LinkName, look: number) => number): Run {
       maxMs: 1,
     }));
   };
-  return { clock: realClock(), cluster: { net: { probe } } } as unknown as Run;
+  return testRun({ cluster: { net: { probe } } });
 }
 
 it('waits until every link delivers', async () => {
@@ -42,10 +43,10 @@ it('names dead links, and reports why probing failed', async () => {
       signal,
     ),
   ).toBe('nothing arrives on n2 -> n1');
-  const broken = {
+  const broken = testRun({
     ...run(() => 1),
     cluster: { net: { probe: () => Promise.reject(new Error('no agent')) } },
-  } as unknown as Run;
+  });
   expect(await unhealthyLinks(broken, new AbortController().signal)).toBe('the links could not be probed: no agent');
 });
 

@@ -4,6 +4,7 @@ import { Random } from '../../../src/random/random.js';
 import { aiming, atMoment, momentOf, withFirst } from './moments.js';
 import type { FaultValue, NemesisCall, RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
+import { testRun } from '../../../src/plugin/testing/run.js';
 
 const never = new AbortController().signal;
 const MOMENT: Moment = { sort: 'promise', was: 'sent', from: 'n2', to: 'n3', laterMs: 0.3 };
@@ -30,7 +31,7 @@ function scene(moment: Moment | undefined | 'nobody can tell'): {
           },
         };
   return {
-    run: { clock: { now: () => nowNs }, cluster } as unknown as Run,
+    run: testRun({ clock: { now: () => nowNs }, cluster }),
     nemesis: { invoke } as unknown as RunningNemesis,
     calls,
   };

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import * as gen from '../../../src/generator/index.js';
-import type { Run } from '../../../src/plugin/system.js';
+import { testRun } from '../../../src/plugin/testing/run.js';
 import { workloads } from '../../registry/built-ins.js';
 import { onRegularClients, regularRun } from './regular-clients.js';
 
 const KEYS = ['a', 'b', 'c', 'd', 'e'];
-const RUN = { concurrency: 12, rereads: true, cluster: { nodes: [{}, {}] } } as unknown as Run;
+const RUN = testRun({ concurrency: 12, rereads: true, cluster: { nodes: [{}, {}] } });
 
 function callsOf(work: gen.Generator) {
   const { ops } = gen.simulate(work, { threads: 12, seed: 1, model: () => ({ type: 'ok', latencyMs: 1 }) });

@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest';
 import { testClock } from '../../../clusters/sim/testing/clock.js';
-import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import type { ProgramState } from '../../../src/internal.js';
+import { testRun } from '../../../src/plugin/testing/run.js';
 import { RestartDelay } from './restart-delay.js';
 
 /** When a node is started again that ends at once with this code, if a fault wants to start it after `downMs`. */
-async function restartMs(code: number | null, downMs: number, state = 'stopped'): Promise<number> {
+async function restartMs(code: number | null, downMs: number, state: ProgramState = 'stopped'): Promise<number> {
   const clock = testClock();
   const node = {
     name: 'n1',
@@ -13,7 +14,7 @@ async function restartMs(code: number | null, downMs: number, state = 'stopped')
     lastEnd: async () => ({ code }),
     restart: async () => undefined,
   };
-  const run = { clock, cluster: { nodes: [node] }, log: () => undefined } as unknown as Run;
+  const run = testRun({ clock, cluster: { nodes: [node] } });
   using _delay = new RestartDelay(run, 18_000, new AbortController().signal);
   await clock.sleep(downMs);
   await node.restart();

@@ -1,6 +1,7 @@
 import type { Document } from 'mongodb';
 import { afterEach, expect, it, vi } from 'vitest';
-import { realClock, type FaultlineError, type Node, type Run } from '../../../src/internal.js';
+import type { FaultlineError, Node } from '../../../src/internal.js';
+import { testRun } from '../../../src/plugin/testing/run.js';
 import { Connections, type Hello } from '../connections.js';
 import { knownMongodb } from '../known.js';
 
@@ -8,13 +9,12 @@ const { signal } = new AbortController();
 const SHARDS = ['east', 'west'].map((name) => ({ name, set: name, copies: 1 }));
 const SETTINGS = { account: 0, database: 'faultline', isReplicaSet: true, copies: 1, failover: false, w: 1 };
 const ROUTER = { name: 'router', instance: { argv: [], env: {} } } as unknown as Node;
-const RUN = {
+const RUN = testRun({
   id: 'x',
   system: { name: 'mongodb' },
   workload: 'set',
-  clock: realClock(),
   cluster: { nodes: [ROUTER] },
-} as unknown as Run;
+});
 
 /** A router at which every query finds a document, and the commands in `denied` are not authorized. */
 function deploy(denied: readonly string[] = []) {

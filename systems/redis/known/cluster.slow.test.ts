@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { BORROWED_NODES } from '../../../src/control/ownership.js';
-import { realClock, type Node, type Run } from '../../../src/internal.js';
+import type { Node, Run } from '../../../src/internal.js';
+import { testRun } from '../../../src/plugin/testing/run.js';
 import { arrayReply, FakeServer } from '../testing/fake-server.js';
 import { knownRedis } from './index.js';
 import { Resharder } from './reshard.js';
@@ -62,16 +63,14 @@ async function clusterOf(lines: Lines = REPLICATED) {
     const facts = await knownRedis.inspect(nodes, signal);
     const system = knownRedis.system(facts, () => true);
     await system.complete?.(nodes, signal);
-    const run = {
+    const run = testRun({
       id: 'x',
       seed: 0,
       workload: 'set',
-      clock: realClock(),
-      nemeses: [],
       needs: [],
       cluster: { provider: 'attach', ownership: BORROWED_NODES, nodes },
       ...options,
-    } as Run;
+    });
     await system.client.setup?.(run, signal);
     const client = await system.client.open({ node: home.node, process: 0, thread: 0 }, run, signal);
     const call = (f = 'add', key = 'k') => client.invoke({ f, key, value: 1 }, signal);

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { NeedsClient, realClock, type Node, type Run } from '../../../src/internal.js';
+import { NeedsClient, type Node } from '../../../src/internal.js';
+import { testRun } from '../../../src/plugin/testing/run.js';
 import { arrayReply, FakeServer } from '../testing/fake-server.js';
 import { knownRedis } from './index.js';
 
@@ -58,7 +59,7 @@ it.each([ACTIVE_ROLE, `*2\r\n${ACTIVE_ROLE}${ACTIVE_ROLE}`])(
     const { summary, system } = await inspect(nodes, true);
     expect(summary).toMatch(/^KeyDB 6.3.4, 2 servers with active replication, of which clients use a\./);
     await system.complete?.(nodes, signal);
-    const run = { id: 'x', workload: 'register', clock: realClock(), cluster: { nodes } } as unknown as Run;
+    const run = testRun({ id: 'x', workload: 'register', cluster: { nodes } });
     await using client = await system.client.open({ process: 0, thread: 0, node: nodes[1] }, run, signal);
     expect(await client.invoke({ f: 'read', key: 'k', value: null }, signal)).toMatchObject({ type: 'ok', node: 'a' });
   },

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Random, type Disk, type Node, type Run } from '../../../src/internal.js';
+import { testRun } from '../../../src/plugin/testing/run.js';
 import { powerLoss } from './power-loss.js';
 
 /** A node whose disk is a map of strings. */
@@ -17,7 +18,7 @@ function nodeWith(files: Map<string, string>): Node {
   return { name: 'n1', disk } as unknown as Node;
 }
 
-const run = (seed: number): Run => ({ random: Random.fromSeed(seed) }) as unknown as Run;
+const run = (seed: number): Run => testRun({ random: Random.fromSeed(seed) });
 const folder = (log: string, durable: string): Map<string, string> =>
   new Map([
     ['log-000000.wal', log],

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { leadersByStatus } from '../../../../src/plugin/leaders.js';
 import { MAX_GROUPS, type AskStatus } from '../../../../src/plugin/statuses.js';
 import type { GroupStatus, NodeStatus, Run } from '../../../../src/plugin/system.js';
-import { realClock } from '../../../../src/time/clock.js';
+import { testRun } from '../../../../src/plugin/testing/run.js';
 import { Monitor } from './monitor.js';
 
 type Answers = Readonly<Record<string, NodeStatus>>;
@@ -12,10 +12,14 @@ function watched() {
   let answers: Answers = {};
   const noted: (readonly [string, unknown])[] = [];
   const note = (f: string) => (value: unknown) => void noted.push([f, value]);
-  const nodes = ['n1', 'n2', 'n3'].map((name) => ({ name, state: async () => 'stopped', restart: async () => {} }));
+  const nodes = ['n1', 'n2', 'n3'].map((name) => ({
+    name,
+    state: async () => 'stopped' as const,
+    restart: async () => {},
+  }));
   const status: AskStatus = async ({ name }) => answers[name];
   const system = { status, primaries: (run: Run, signal: AbortSignal) => leadersByStatus(status, run, signal) };
-  const monitor = new Monitor({ cluster: { nodes }, clock: realClock(), system } as unknown as Run, {
+  const monitor = new Monitor(testRun({ cluster: { nodes }, system }), {
     leader: note('leader'),
     leading: note('leading'),
     groups: note('groups'),

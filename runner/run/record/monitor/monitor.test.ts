@@ -3,17 +3,18 @@ import type { ClocksNote, LeaderNote } from '../../../../src/history/notes.js';
 import { realClock } from '../../../../src/time/clock.js';
 import { Monitor } from './monitor.js';
 import type { NodeStatus, Run } from '../../../../src/plugin/system.js';
+import { testRun } from '../../../../src/plugin/testing/run.js';
 
 const WALL_MS = Date.UTC(2020, 0);
 
 /** A stub run with only node names, statuses and a clock. */
 function runOf(statusOf: (node: string) => NodeStatus | undefined, nowNs: () => number): Run {
   const nodes = ['n1', 'n2'].map((name) => ({ name }));
-  return {
+  return testRun({
     cluster: { nodes },
     clock: { ...realClock(), now: nowNs, wallMs: () => WALL_MS },
     system: { status: async ({ name }: { readonly name: string }) => statusOf(name) },
-  } as unknown as Run;
+  });
 }
 
 describe('the monitor', () => {
@@ -85,9 +86,9 @@ describe('the monitor', () => {
       ['n1', 'stopped', 'L+'],
       ['n1', 'running', 'L'],
       ['n2', 'stopped', 'L'],
-    ])('after a restart of %s, which was %s, has noted %s', async (restarted, state, expected) => {
+    ] as const)('after a restart of %s, which was %s, has noted %s', async (restarted, state, expected) => {
       const nodes = ['n1', 'n2'].map((name) => ({ name, state: async () => state, restart: async () => undefined }));
-      const run = { cluster: { nodes }, clock: realClock(), system } as unknown as Run;
+      const run = testRun({ cluster: { nodes }, system });
       let noted = '';
       const monitor = new Monitor(run, {
         leader: () => (noted += 'L'),
@@ -104,7 +105,7 @@ describe('the monitor', () => {
 
   it('finds the leader among frozen nodes', async () => {
     const nodes = [Object.freeze({ name: 'n1', restart: async () => undefined })];
-    const run = { cluster: { nodes }, clock: realClock(), system: { primaries: async () => ['n1'] } } as unknown as Run;
+    const run = testRun({ cluster: { nodes }, system: { primaries: async () => ['n1'] } });
     const leaders: string[] = [];
     const monitor = new Monitor(run, { leader: ({ node }) => leaders.push(node) });
     monitor.watchRestarts();

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { RoleChange } from '../../../../src/history/notes.js';
-import type { NodeStatus, Run } from '../../../../src/plugin/system.js';
+import type { NodeStatus } from '../../../../src/plugin/system.js';
 import { realClock } from '../../../../src/time/clock.js';
+import { testRun } from '../../../../src/plugin/testing/run.js';
 import { Monitor } from './monitor.js';
 
 type Answers = Readonly<Record<string, NodeStatus>>;
@@ -12,12 +13,12 @@ function watched(cluster: object = {}) {
   let answers: Answers = {};
   let primaries: readonly string[] | undefined;
   const noted: RoleChange[] = [];
-  const nodes = ['n1', 'n2'].map((name) => ({ name, state: async () => 'running' }));
+  const nodes = ['n1', 'n2'].map((name) => ({ name, state: async () => 'running' as const }));
   const system = {
     status: async ({ name }: { name: string }) => answers[name],
     primaries: async () => primaries ?? Promise.reject(new Error('no answer')),
   };
-  const run = { cluster: { nodes, ...cluster }, clock: { ...realClock(), now: () => now }, system } as unknown as Run;
+  const run = testRun({ cluster: { nodes, ...cluster }, clock: { ...realClock(), now: () => now }, system });
   const monitor = new Monitor(run, { leader: () => undefined, roles: (changes) => noted.push(...changes) });
   return async (next: Answers, named?: readonly string[]) => {
     [answers, primaries] = [next, named];
