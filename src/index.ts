@@ -7,7 +7,8 @@ export { defineCluster, type ClusterContext, type ClusterDraft, type ClusterPart
 export { defineDatabase } from './plugin/define-database.js';
 export { defineModel, type ModelByAnswers, type ModelBySteps } from './plugin/define-model.js';
 export { defineNemesis, type FaultKind, type NemesisDraft, type StartedFault } from './plugin/define-nemesis.js';
-export { defineSystem, type CommandLine, type SystemDraft } from './plugin/define-system.js';
+export { defineSystem, type SystemDraft } from './plugin/define-system.js';
+export type { CommandLine } from './plugin/system-fields/nodes.js';
 export { defineSuite } from './options/define-suite.js';
 
 export { bridge, grudgeFaults, grudgeRecord, halves, isolateFirst, type Grudge } from './control/grudges.js';

@@ -187,7 +187,8 @@ export {
   type Seen,
 } from './plugin/define-model.js';
 export { defineNemesis, type FaultKind, type NemesisDraft, type StartedFault } from './plugin/define-nemesis.js';
-export { defineSystem, type CommandLine, type SystemDraft } from './plugin/define-system.js';
+export { defineSystem, type SystemDraft } from './plugin/define-system.js';
+export type { CommandLine } from './plugin/system-fields/nodes.js';
 export { defineWorkload, type WorkloadDraft } from './plugin/define-workload.js';
 export { defineChecker } from './plugin/define.js';
 export type { Fault } from './plugin/fault-lifecycle.js';

@@ -6,13 +6,13 @@ import type { ClusterControls, DeployedSystem } from '../src/plugin/known-databa
 import { leadersByStatus } from '../src/plugin/leaders.js';
 import { startLimitMs } from '../src/plugin/limits.js';
 import { joinedPatterns } from '../src/plugin/log-patterns.js';
+import { withFields } from '../src/plugin/system-fields/use.js';
 import type { System, ClientAdapter, Run } from '../src/plugin/system.js';
 import { canPromise } from '../runner/registry/built-ins.js';
 import { tearDownClient } from '../runner/shared/client-hooks.js';
 import { defined } from '../runner/shared/defined.js';
 import type { StoredDeployed } from '../runner/store/deployed.js';
 import { withAdminCalls, withPlainOutcomes } from './admin.js';
-import { joinedExclusions } from './client-file/excluded-faults.js';
 import { clientPortOf } from './client-file/nodes.js';
 import { withoutNeedlessDetection } from './detection.js';
 import { knownDatabase } from './known-database.js';
@@ -32,41 +32,28 @@ const SLOW_START_MS = 90_000;
 /** Replaces the client of a system with a client file. */
 export function withClientFile(system: System, code: UserCode): System {
   const file = systemIn(code);
-  const traits = defined({
-    primaries: file.primaries?.bind(file),
-    failover: file.failover,
-    appointsLeaders: file.appointsLeaders,
-    oneLeaderPerTerm: file.oneLeaderPerTerm,
-    detectionMs: file.detectionMs,
-    recoveryMs: file.recoveryMs,
-    leaseMs: file.leaseMs,
-    restartDelayMs: file.restartDelayMs,
-    compactsAfter: file.compactsAfter,
-    survivesPower: file.survivesPower?.bind(file),
-    durable: file.durable,
-    survivesOneLoss: file.survivesOneLoss,
-    settled: file.settled?.bind(file),
-  });
   // The level of the system's transactions is its own client's choice, which the file does not follow.
   const speakerFor = (workload: string): Partial<System> => (system.workloadsIfNamed?.includes(workload) ? {} : system);
   // A client can ask for less durability than the system's own does, so only the file can vouch for its writes.
-  const others = { ...system };
-  delete others.survivesPower;
-  delete others.sqlBegin;
+  const { survivesPower: _, ...others } = system;
   const combined: System = {
-    ...others,
-    ...traits,
-    ...joinedPatterns(system, file),
-    ...joinedExclusions(system, file),
-    client: file.client,
-    workloads: file.workloads,
-    workloadsIfNamed: [],
-    promise: (options, workload = '', nodes) =>
-      file.promise?.(workload) ?? speakerFor(workload).promise?.(options, workload, nodes),
-    advice: (options, workload, nodes) => speakerFor(workload).advice?.(options, workload, nodes),
+    ...withFields(others, file),
+    workloadsIfNamed: file.workloadsIfNamed ?? [],
+    options: joinedOptions(system, file.options),
+    promise: (parsed, workload = '', nodes) =>
+      file.promise?.(workload) ?? speakerFor(workload).promise?.(parsed, workload, nodes),
+    advice: (parsed, workload, nodes) =>
+      file.advice?.(workload, parsed, nodes) ?? speakerFor(workload).advice?.(parsed, workload, nodes),
+    sqlBegin: (parsed, workload, nodes) => file.sqlBegin?.(workload, parsed, nodes),
   };
   const controlled = withCommands(withStatus(combined, code), code.controls ?? {});
   return withAdminCalls(controlled, code.adminCalls?.(clientPortOf(system)) ?? {});
+}
+
+function joinedOptions({ name, options }: System, more: z.ZodObject | undefined): System['options'] {
+  if (more === undefined) return options;
+  if (options instanceof z.ZodObject) return more.safeExtend(options.shape);
+  throw usageError(`a client file cannot add options to those of ${name}`, 'Remove its export options.');
 }
 
 /** Gives a system the `status` of the user's file, if that has one. */
@@ -103,8 +90,7 @@ export function describedSystem(
   if (database === undefined || known === undefined)
     throw usageError(`this version has no client for ${database?.name ?? name}`, 'Update faultline, or add --plugin.');
   const system = known.system(database, canPromise, steered);
-  const traits = code?.traits ?? {};
-  return { ...system, ...traits, ...joinedPatterns(known, system, traits), ...joinedExclusions(system, traits) };
+  return withFields({ ...system, ...joinedPatterns(known, system) }, code?.traits ?? {});
 }
 
 /** Builds the system of a run whose nodes the provider has already started, and the waits until it is complete. */
@@ -148,8 +134,8 @@ function systemOf(described: DeployedSystem, deployed: StoredDeployed, detection
     options: described.options ?? z.strictObject({}),
     startMs: Math.max(startLimitMs({}), deployed.startMs ?? 0, slowStartMs),
     promise: (options, workload = '') => described.promise?.(workload, options),
-    advice: (options, workload) => described.advice?.(workload, options),
-    sqlBegin: (options, workload) => described.sqlBegin?.(workload, options),
+    advice: (options, workload, nodes) => described.advice?.(workload, options, nodes),
+    sqlBegin: (options, workload, nodes) => described.sqlBegin?.(workload, options, nodes),
     start: async () => undefined,
     ready: untilListening,
     client: clientOf(described, deployed),

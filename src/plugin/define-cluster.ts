@@ -7,7 +7,8 @@ import type { ClusterProvider, ProvisionRequest } from '../control/provider.js';
 import type { Support } from '../control/host-report.js';
 import type { Net } from '../control/links.js';
 import { FaultlineError, messageOf } from '../errors.js';
-import { checked, METHOD } from './define.js';
+import { checked } from './define.js';
+import { METHOD } from './shapes.js';
 
 const STAGES = ['stop', 'collect', 'release', 'remove', 'disconnect'] as const;
 

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { FaultlineError } from '../errors.js';
 import { looksLikeTypo, messageWithPlace } from './client-errors.js';
-import { assertShape, checked, METHOD } from './define.js';
+import { assertShape, checked } from './define.js';
+import { METHOD } from './shapes.js';
 import { marked } from './kinds.js';
 import type { Database, DatabaseDraft } from './known-database.js';
 

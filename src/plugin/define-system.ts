@@ -1,102 +1,54 @@
-import type { z } from 'zod';
-import type { ExecResult, Node, StopSignal } from '../control/cluster.js';
+import { z } from 'zod';
+import type { Node } from '../control/cluster.js';
 import { getsClients } from '../control/tiers.js';
 import { FaultlineError, messageOf } from '../errors.js';
 import { lastOutput } from '../log-tail.js';
 import { retry } from '../time/retry.js';
 import { whyUnreachable } from './reach.js';
-import type { BugInfo, System, ClientAdapter, Run } from './system.js';
+import type { System, ClientAdapter, Run, SystemTable } from './system.js';
 import { looksLikeTypo, messageWithPlace } from './client-errors.js';
 import { defineClient, type ClientParts } from './define-client.js';
-import { checked, isPowerAnswer } from './define.js';
-import { leadersByStatus, statusOf, type RawStatus } from './leaders.js';
-import { networkOf, type PortsDraft } from './system-network.js';
-import { schemaOf, type OptionDefaults } from './system-options.js';
+import { assertShape } from './define.js';
+import { marked } from './kinds.js';
+import { leadersByStatus, statusOf } from './leaders.js';
+import type { GivenFields } from './system-fields/field.js';
+import { REQUIRED_FIELDS, SYSTEM_FIELDS } from './system-fields/table.js';
+import { usedFields } from './system-fields/use.js';
+import { networkOf } from './system-network.js';
+import { schemaOf } from './system-options.js';
 
-/** A program and its arguments. */
-export type CommandLine = readonly [program: string, ...rest: string[]];
-
-/** The methods that faultline awaits. They may return a value or a promise. */
-const AWAITED = ['transfer', 'compact', 'powerLoss'] as const;
-type AwaitedPart = 'primaries' | (typeof AWAITED)[number];
-/** The methods that must be synchronous, because faultline calls them while planning or in the middle of a decision. */
-const SYNCHRONOUS = ['promise', 'advice', 'quorum', 'electionTimeoutMs', 'appendOnlyFiles', 'survivesPower'] as const;
-
-/** The members of System that SystemDraft redeclares. */
-type OwnPart =
-  | 'description'
-  | 'ports'
-  | 'peerPorts'
-  | 'portNumbers'
-  | 'options'
-  | 'client'
-  | 'install'
-  | 'start'
-  | 'ready'
-  | 'status'
-  | 'survivesPower'
-  | AwaitedPart;
-type Shared<Options> = Omit<System<NoInfer<Options>>, OwnPart | 'optionWorkloads'>;
+type Given<Options> = GivenFields<SystemTable<Options>>;
+type RequiredField = (typeof REQUIRED_FIELDS)[number];
 type Ports = System['ports'];
-type Maybe<T> = T | null | undefined;
 
 /**
  * The argument of `defineSystem`. Most fields have defaults. `C` is the type of a client's connection, and `F` is the
  * union of its operation names.
  */
-export type SystemDraft<Options = unknown, C = unknown, F extends string = string> = Shared<Options> & {
-  /** A short description. Defaults to the name. */
-  readonly description?: string;
-  /**
-   * The ports that each node listens on. For names, as in the default `['client']`, faultline chooses the numbers.
-   * Fixed numbers, as in `{ client: 5432 }`, are the same on every node and imply `needs: ['addresses']`.
-   */
-  readonly ports?: PortsDraft;
-  /** The ports that nodes use to talk to each other. Defaults to `peer`, if `ports` includes it. */
-  readonly peerPorts?: readonly string[];
-  /**
-   * The options that `-o name=value` can set, with their defaults: `{ fsync: true, reads: ['quorum', 'local'] }`. An
-   * array lists the allowed values, and its first element is the default. For anything more complex, pass a zod schema.
-   */
-  readonly options?: z.ZodType<Options> | OptionDefaults<Options>;
-  /**
-   * Prepares a node before its first start, for example by copying files or creating an empty database. If you return
-   * the result of `node.exec`, a failed command ends the run and its output is shown.
-   */
-  install?(node: Node, run: Run<NoInfer<Options>>): ExecResult | void | Promise<ExecResult | void>;
-  /**
-   * Returns the command line of a node's program, which must stay in the foreground. Its output goes to `<name>.log`.
-   * Alternatively, call `node.start` and return nothing.
-   */
-  start(node: Node, run: Run<NoInfer<Options>>): CommandLine | void | Promise<CommandLine | void>;
-  /**
-   * The signal that stops the program gracefully. Defaults to SIGTERM. PostgreSQL needs `SIGINT`, because on SIGTERM it
-   * waits for its clients.
-   */
-  readonly stopSignal?: StopSignal;
-  /**
-   * Throws or rejects if the node is not ready yet, and is then called again. Each attempt may take two seconds. By
-   * default, a node is ready once its first port accepts connections. For a node without clients, any port will do.
-   */
-  ready?(node: Node, run: Run<NoInfer<Options>>, signal: AbortSignal): unknown;
-  /** Returns the node's own view, such as `leader` (the name of the node it considers leader), `term` and `role`. */
-  status?(node: Node, run: Run<NoInfer<Options>>, signal: AbortSignal): Maybe<RawStatus> | Promise<Maybe<RawStatus>>;
-  /** Returns the names of the current leaders, newest first. By default, they are derived from `status`. */
-  primaries?(run: Run<NoInfer<Options>>, signal: AbortSignal): readonly string[] | Promise<readonly string[]>;
-  /** Asks the leader to hand over leadership, and returns a description of its response. Throws if it refuses. */
-  transfer?(leader: string, to: Maybe<Node>, run: Run<NoInfer<Options>>, signal: AbortSignal): Promise<string> | string;
-  /** Makes a node take a snapshot and discard its log. */
-  compact?(node: Node, run: Run<NoInfer<Options>>, signal: AbortSignal): Promise<void> | void;
-  /** Discards a stopped node's unsynced data, and returns a description of the lost data. */
-  powerLoss?(node: Node, run: Run<NoInfer<Options>>): string | Promise<string>;
-  /**
-   * True if acknowledged writes survive a power failure of all nodes. Otherwise the reason, followed by the setting
-   * that would cure it. Only with true do default runs cut the power.
-   */
-  readonly survivesPower?: true | string | ((options: NoInfer<Options>, nodes?: number) => true | string);
+export interface SystemDraft<Options = unknown, C = unknown, F extends string = string>
+  extends
+    Omit<Given<NoInfer<Options>>, RequiredField | 'options'>,
+    Required<Pick<Given<NoInfer<Options>>, Exclude<RequiredField, 'client'>>>,
+    Pick<Given<Options>, 'options'> {
   /** How clients talk to the system. Pass either the argument of `defineClient` or a client adapter. */
   readonly client: ClientParts<C, F, NoInfer<Options>> | ClientAdapter<NoInfer<Options>>;
-};
+}
+
+const isRequired = (name: string): boolean => REQUIRED_FIELDS.some((field) => field === name);
+const SHAPE = z
+  .looseObject(
+    Object.fromEntries(
+      Object.entries(SYSTEM_FIELDS).map(([name, { schema }]) => [name, isRequired(name) ? schema : schema.optional()]),
+    ),
+  )
+  .refine(({ oneLeaderPerTerm, status }) => !oneLeaderPerTerm || status !== undefined, {
+    path: ['oneLeaderPerTerm'],
+    error: 'it needs status',
+  })
+  .refine(({ survivesOneLoss, settled }) => survivesOneLoss !== true || settled !== undefined, {
+    path: ['survivesOneLoss'],
+    error: 'it needs settled',
+  });
 
 const ATTEMPT_MS = 2000;
 const PAUSE_MS = 50;
@@ -124,67 +76,33 @@ const QUOTED_LINES = 8;
 export function defineSystem<Options = unknown, C = unknown, F extends string = string>(
   draft: SystemDraft<Options, C, F>,
 ): System {
+  const { name, client, bugs = [] } = draft;
+  const isParts = typeof client === 'object' && 'operations' in client && !('open' in client);
+  // An instance of a class inherits its methods.
+  const fields = Object.keys(SYSTEM_FIELDS).map((field) => [field, draft[field as keyof SystemDraft]] as const);
+  const given = { ...Object.fromEntries(fields), name, client: isParts ? defineClient(client, name) : client };
+  assertShape('system', SHAPE, given);
   const network = networkOf(draft);
-  return checked('system', {
-    description: draft.name,
+  const own = draft as SystemDraft;
+  const status: System['status'] = async (node, run, signal) =>
+    statusOf(node.name, await own.status?.(node, run, signal));
+  return marked('system', {
+    description: name,
     statusMs: STATUS_MS,
-    ...draft,
+    ...(own.status && { primaries: (run, signal) => leadersByStatus(status, run, signal) }),
+    ...(draft as object),
+    ...usedFields(given, `system "${name}"`, draft),
     ...network,
     options: schemaOf(
-      draft.name,
+      name,
       draft.options ?? {},
-      Array.isArray(draft.bugs) ? draft.bugs.map(({ name }: BugInfo) => name) : [],
+      bugs.map((bug) => bug.name),
     ),
-    ...methodsOf(draft as SystemDraft, network.ports),
+    ...(own.status && { status }),
+    ...(own.install && { install: (node, run) => runPart(name, 'install', () => installed(own, node, run)) }),
+    start: (node, run) => runPart(name, 'start', () => started(own, node, run)),
+    ready: (node, run, signal) => answered(own, network.ports, node, run, signal),
   } as System);
-}
-
-/** Wraps the methods so that their errors name the plug-in. Missing methods are left for validation to report. */
-function methodsOf(draft: SystemDraft, ports: Ports): Partial<System> {
-  const { name, client, survivesPower } = draft;
-  const status: System['status'] = async (node, run, signal) => {
-    return statusOf(node.name, await draft.status?.(node, run, signal));
-  };
-  const leaders: System['primaries'] = (run, signal) => leadersByStatus(status, run, signal);
-  return {
-    ...(typeof draft.status === 'function' ? { status, primaries: leaders } : {}),
-    // An adapter in JavaScript may return one name, or nothing.
-    ...(typeof draft.primaries === 'function'
-      ? { primaries: async (run, signal) => [(await draft.primaries?.(run, signal)) ?? []].flat() }
-      : {}),
-    ...(isPowerAnswer(survivesPower) ? { survivesPower: () => survivesPower } : {}),
-    ...functionsOf(draft, AWAITED, async (call) => call()),
-    ...functionsOf(draft, SYNCHRONOUS, (call, part) => direct(name, part, call())),
-    ...(typeof draft.start === 'function'
-      ? { start: (node, run) => runPart(name, 'start', () => started(draft, node, run)) }
-      : {}),
-    ...(typeof draft.install === 'function'
-      ? { install: (node, run) => runPart(name, 'install', () => installed(draft, node, run)) }
-      : {}),
-    ready: (node, run, signal) => answered(draft, ports, node, run, signal),
-    ...(typeof client === 'object' && 'operations' in client && !('open' in client)
-      ? { client: defineClient(client, name) }
-      : {}),
-  };
-}
-
-type Method = (...args: readonly unknown[]) => unknown;
-type Around = (call: () => unknown, part: string) => unknown;
-
-/** Wraps each of the named methods that the system defines, so that `around` makes its calls. */
-function functionsOf(draft: SystemDraft, names: readonly (keyof SystemDraft)[], around: Around): Partial<System> {
-  const wrapped = (name: keyof SystemDraft): Method => {
-    const method = (draft[name] as Method).bind(draft);
-    return (...args) => around(() => method(...args), name);
-  };
-  const known = names.filter((name) => typeof draft[name] === 'function');
-  return Object.fromEntries(known.map((name) => [name, wrapped(name)]));
-}
-
-function direct(system: string, part: string, answer: unknown): unknown {
-  if (typeof (answer as { readonly then?: unknown } | undefined)?.then !== 'function') return answer;
-  const hint = 'It must be synchronous. Write it without async and await.';
-  throw new FaultlineError('bad-plugin', `system "${system}": ${part} returned a promise`, { kind: 'usage', hint });
 }
 
 /** Runs a method of a plug-in and adds the plug-in's name to any error other than a FaultlineError. */

@@ -1,7 +1,8 @@
 import { z } from 'zod';
-import { assertShape, JUDGES, METHOD, NAME, TEXTS } from './define.js';
+import { assertShape, JUDGES } from './define.js';
 import { marked } from './kinds.js';
 import type { OperationForm, WorkloadOperation, WorkloadOperations } from './operation.js';
+import { METHOD, NAME, TEXTS } from './shapes.js';
 import type { Workload } from './workload.js';
 
 /** A workload as users write it. `readOnly` and `forms` add to operations that a model or another workload supplies. */

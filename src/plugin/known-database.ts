@@ -3,6 +3,7 @@ import type { Cluster, Endpoint, Node } from '../control/cluster.js';
 import type { DatabaseHints, Instance } from '../control/deployment.js';
 import type { Ownership } from '../control/ownership.js';
 import type { LogPatterns } from './log-patterns.js';
+import type { NodeField } from './system-fields/table.js';
 import type { System, Run } from './system.js';
 
 /** What a running database says about itself. It is stored in the plan, so it is JSON and contains no password. */
@@ -33,38 +34,11 @@ export interface ClusterControls extends Pick<System, 'transfer' | 'compact' | '
   readonly members?: MemberCalls;
 }
 
+/** The fields that a deployed system has in another form. */
+type OwnField = 'options' | 'promise' | 'advice' | 'sqlBegin' | keyof ClusterControls;
+
 /** The parts of a system that faultline needs if something else starts its nodes. */
-export interface DeployedSystem extends Pick<
-  System,
-  | 'client'
-  | 'admin'
-  | 'shardOf'
-  | 'workloads'
-  | 'workloadsIfNamed'
-  | 'optionWorkloads'
-  | 'status'
-  | 'oneLeaderPerTerm'
-  | 'primaries'
-  | 'detectionMs'
-  | 'leaseMs'
-  | 'leaseFor'
-  | 'compactsAfter'
-  | 'mayHaveLeases'
-  | 'appointsLeaders'
-  | 'minKeys'
-  | 'recoveryMs'
-  | 'restartDelayMs'
-  | 'durable'
-  | 'survivesOneLoss'
-  | 'settled'
-  | 'unbearable'
-  | 'onlyIfNamed'
-  | 'failover'
-  | 'countsOnRestarts'
-  | 'hasUnlinkedNodes'
-  | 'survivesPower'
-  | keyof LogPatterns
-> {
+export interface DeployedSystem extends Omit<System, NodeField | 'portNumbers' | OwnField> {
   /** They are used only in private copies, because they affect all users of a cluster. */
   readonly clusterControls?: ClusterControls;
   /** The options of `-o`. They change what the clients do, never a server. */
@@ -76,9 +50,9 @@ export interface DeployedSystem extends Pick<
   /** Returns the consistency level for a workload and the parsed options, or undefined for linearizability. */
   promise?(workload: string, options?: unknown): string | undefined;
   /** See `System.advice`. */
-  advice?(workload: string, options: unknown): Readonly<Record<string, string>> | undefined;
+  advice?(workload: string, options: unknown, nodes?: number): Readonly<Record<string, string>> | undefined;
   /** See `System.sqlBegin`. */
-  sqlBegin?(workload: string, options: unknown): string | undefined;
+  sqlBegin?(workload: string, options: unknown, nodes?: number): string | undefined;
   /** Returns a line for the start of a run, about the settings from which its promise follows. */
   conditions?(
     run: Pick<Run, 'workload' | 'systemOptions' | 'nemeses' | 'promise'> & Pick<Cluster, 'ownership'>,

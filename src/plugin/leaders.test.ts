@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Node } from '../control/cluster.js';
 import { defineSystem, type SystemDraft } from './define-system.js';
-import type { RawStatus } from './leaders.js';
 import { testRun } from './testing/run.js';
+import type { RawStatus } from './node-status.js';
 
 const NODES = ['n1', 'n2', 'n3'].map((name) => ({ name })) as unknown as readonly Node[];
 const RUN = testRun({ cluster: { nodes: NODES } });

@@ -1,22 +1,13 @@
 import { compareTerms } from '../history/terms.js';
+import type { NodeStatus, RawStatus } from './node-status.js';
 import { reportedGroups } from './reported-groups.js';
 import { compareNames, readStatuses, viewsByGroup, type AskStatus, type Statuses } from './statuses.js';
-import type { GroupStatus, NodeStatus, System, Run } from './system.js';
+import type { System, Run } from './system.js';
 
 /** The roles that identify a leader. */
 const LEADING = /^(leader|leading|primary|master)$/i;
 /** The roles of a node that does not lead, even if it still names itself as the last leader it knew. */
 const NOT_LEADING = /follow|candidate|learner|replica|secondary|standby|observer|no member/i;
-
-/** As in a server's JSON, fields may be null and the term may be a number. */
-type Raw<Status> = { readonly [K in Exclude<keyof Status, 'term' | 'groups'>]?: Status[K] | null } & {
-  readonly term?: string | number | bigint | null;
-};
-
-/** The result of an adapter's `status`. */
-export type RawStatus = Raw<NodeStatus> & {
-  readonly groups?: Readonly<Record<string, Raw<GroupStatus> | null | undefined>> | null;
-};
 
 /** Normalizes a node's status. A node with a leader's role does not have to name itself in `leader`. */
 export function statusOf(node: string, raw: RawStatus | null | undefined): NodeStatus | undefined {
@@ -46,7 +37,7 @@ export function claimsToLead(node: string, { leader, role = '' }: NodeStatus): b
 }
 
 /** Whether a system declares `oneLeaderPerTerm` for these options. */
-export function hasOneLeaderPerTerm({ oneLeaderPerTerm }: System, options: unknown): boolean {
+export function hasOneLeaderPerTerm({ oneLeaderPerTerm }: Pick<System, 'oneLeaderPerTerm'>, options: unknown): boolean {
   return (typeof oneLeaderPerTerm === 'function' ? oneLeaderPerTerm(options) : oneLeaderPerTerm) === true;
 }
 

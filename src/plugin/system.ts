@@ -1,10 +1,7 @@
 /** `System`, `ClientAdapter` and `Run` refer to each other, so they share this file. */
-import type { z } from 'zod';
-import type { Capability, ClusterCapability } from '../control/capability.js';
+import type { Capability } from '../control/capability.js';
 import type { Cluster, Node } from '../control/cluster.js';
-import type { RunMatter, Simulation } from '../control/machine.js';
-import type { LinkMode } from '../control/namespaces.js';
-import type { Tier, TierDraft } from '../control/tiers.js';
+import type { Tier } from '../control/tiers.js';
 import type { TraitsByNemesis } from '../history/harm.js';
 import type { SteppingPlan } from '../history/holds.js';
 import type { Key, Operation } from '../history/op.js';
@@ -12,317 +9,26 @@ import type { Scope, ScopedFault } from '../history/scope.js';
 import type { LimitsNote } from '../history/notes.js';
 import type { Random } from '../random/random.js';
 import type { Clock } from '../time/clock.js';
-import type { Admin } from './admin.js';
 import type { Client, ClientContext } from './client.js';
-import type { LogPatterns } from './log-patterns.js';
 import type { WorkloadOperations } from './operation.js';
+import type { UsedFields } from './system-fields/field.js';
+import type { REQUIRED_FIELDS, Table } from './system-fields/table.js';
 
-/** A bug that can be switched on in a bundled system, as listed by `faultline bugs`. */
-export interface BugInfo {
-  readonly name: string;
-  /** One sentence that says what the code does wrong. */
-  readonly meaning: string;
-  /** The affected part of the protocol, such as `phase 1`, `sessions` or `reads`. */
-  readonly part: string;
-  /** The nemeses that trigger the bug. */
-  readonly faults: readonly string[];
-  /** The workloads that reveal the bug. */
-  readonly workloads: readonly string[];
-  readonly symptom: string;
-  /** Whether the bug breaks a guarantee (`safety`) or prevents progress (`liveness`). */
-  readonly kind: 'safety' | 'liveness';
-  /** System options to use with this bug, because the defaults would hide it. The user can override them. */
-  readonly setting?: Readonly<Record<string, unknown>>;
-  /** The theme for simulated runs that search for this bug, if unfocused runs rarely find it. */
-  readonly about?: RunMatter;
-  /**
-   * If set, explains why the bug cannot be observed from outside. The bug then serves as a control, and is expected to
-   * survive every run. In that case `faults` and `workloads` record where it was searched for, `kind` is the property
-   * that it threatens, and `symptom` describes its cost.
-   */
-  readonly survives?: string;
-}
+export type { BugInfo, ControlInfo } from './bugs.js';
+export type { GroupStatus, NodeStatus } from './node-status.js';
 
-/**
- * A control that runs a real bug under conditions that hide it. The bug must survive runs with only these nemeses, and
- * any failure is a false alarm. In a simulation there must be no other disturbance: the world is calm, and the runner
- * does not isolate a quorum. For bugs that no conditions reveal, see `BugInfo.survives`.
- */
-export interface ControlInfo {
-  readonly name: string;
-  /** The name of the bug to switch on. */
-  readonly bug: string;
-  /** The nemeses that may run. If empty, there are no faults. */
-  readonly faults: readonly string[];
-  /** Why the bug cannot be observed under these conditions. */
-  readonly survives: string;
-}
+export type SystemTable<Options = unknown> = Table<Options, Run<Options>, ClientAdapter<Options>, Members>;
+type Fields<Options> = UsedFields<SystemTable<Options>>;
+/** The fields that `defineSystem` requires, or gives a default. */
+type Present = (typeof REQUIRED_FIELDS)[number] | 'description' | 'ports' | 'peerPorts' | 'options' | 'ready';
 
-/**
- * A node's own view of its state, for monitoring and for faults that target the leader. It can make a run invalid only
- * if the system declares `oneLeaderPerTerm`.
- */
-export interface NodeStatus {
-  /** The name of the node that this node considers leader, if any. */
-  readonly leader?: string;
-  /**
-   * The leader's term, epoch or ballot. A new value means a leader change. By default, leaders are numbered in order.
-   */
-  readonly term?: string;
-  /** `leader`, `leading`, `primary` or `master` if this node leads. Any other word means that it does not. */
-  readonly role?: string;
-  /** The node's wall clock, in milliseconds since 1970. */
-  readonly wallMs?: number;
-  /** Any other numbers that describe the node's current state. */
-  readonly gauges?: Readonly<Record<string, number>>;
-  /** Identifies the current incarnation of the node's program. */
-  readonly life?: string;
-  /**
-   * Event counts since the node started, such as `elections` and `electionsWon`. They never decrease, and their totals
-   * show what a run exercised.
-   */
-  readonly counters?: Readonly<Record<string, number>>;
-  /**
-   * The node's view of each group that it is in, by name. A group is a set of nodes that replicate the same data and
-   * elect a leader, such as a shard. Its members are the nodes that report it. Name a group after a partition of the
-   * workload `log` if it holds that partition.
-   */
-  readonly groups?: Readonly<Record<string, GroupStatus>>;
-}
-
-/** A node's view of one group. The gauge `keys` or `commit` shows whether the group has received any data. */
-export type GroupStatus = Pick<NodeStatus, 'role' | 'leader' | 'term' | 'gauges'>;
-
-/** A system under test. Optional members enable additional features. */
-export interface System<Options = unknown> extends LogPatterns {
-  /** The name for `--system`. It starts with a letter and has at most 40 lowercase letters, digits and hyphens. */
-  readonly name: string;
-  /** A short description. */
-  readonly description: string;
-  /** The names of the ports that each node listens on. */
-  readonly ports: readonly string[];
-  /** The ports that nodes use to talk to each other. */
-  readonly peerPorts: readonly string[];
-  /** The numbers from `ports: { client: 5432 }` in `defineSystem`. They imply `needs: ['addresses']`. */
+/** A system under test. Its fields are the rows of `system-fields/table.ts`, and these, which faultline derives. */
+export interface System<Options = unknown>
+  extends Omit<Fields<Options>, Present>, Required<Pick<Fields<Options>, Present>> {
+  /** The numbers from `ports: { client: 5432 }`. They imply `needs: ['addresses']`. */
   readonly portNumbers?: Readonly<Record<string, number>>;
-  /**
-   * How local nodes are connected by default. With `packets`, each node has its own address where the machine allows
-   * it, but neither nodes nor clients reach the internet or servers on the host. Defaults to `relays`.
-   */
-  readonly links?: LinkMode;
-  /**
-   * The capabilities without which the system cannot run. Nodes that tell each other their addresses need `addresses`,
-   * which implies `links: 'packets'`.
-   */
-  readonly needs?: readonly ClusterCapability[];
-  /**
-   * Absolute paths of folders that local nodes must not share, such as `/tmp`. Each node gets an empty one. They imply
-   * `needs: ['addresses']`.
-   */
-  readonly privateFolders?: readonly string[];
-  /** The schema of the system's options. It must reject unknown options. */
-  readonly options: z.ZodType<Options>;
-  /** The bugs that `--bug` can switch on. */
-  readonly bugs?: readonly BugInfo[];
-  /** With `--bug`, neither crashes nor `logPatterns` count, so that they do not end the search for the symptom. */
-  readonly bugsMayCrash?: boolean;
-  /** Set if its programs end with any uncaught error when a fault takes away what they need, and count on a restart. */
-  readonly countsOnRestarts?: boolean;
-  /** Set if some nodes may never reach each other, as in separate networks. A run then does not check all links. */
-  readonly hasUnlinkedNodes?: boolean;
-  /** Conditions under which one of the bugs must not be found. */
-  readonly controls?: readonly ControlInfo[];
-  /**
-   * Returns the system's guarantee for the given parsed options: a level of the `consistency` checker for registers,
-   * or an isolation level for transactions. Returns undefined for linearizability or strict serializability.
-   */
-  promise?(options: unknown, workload?: string, nodes?: number): string | undefined;
-  /**
-   * Returns what to do after a run with the given parsed options, such as the setting that cures a finding. The keys
-   * are kinds of finding, `invalid` for any other violation, `valid`, and `zero-tail` for a node that does not start
-   * because its log ends in zeros.
-   */
-  advice?(options: unknown, workload: string, nodes?: number): Readonly<Record<string, string>> | undefined;
-  /** Returns the SQL with which the workload's transactions begin, for the statements that a finding prints. */
-  sqlBegin?(options: unknown, workload: string, nodes?: number): string | undefined;
-  /**
-   * Returns the quorum size for the given parsed options: any set of this many nodes can serve every operation.
-   * With `oneLeaderPerTerm` or groups, it defaults to a majority. Otherwise no quorum is promised.
-   */
-  quorum?(options: unknown, nodes: number): number;
-  /** The default number of nodes, such as 1 for a standalone database. Defaults to 5. */
-  readonly nodes?: number;
-  /**
-   * Returns the name of a node's tier, such as `gateway`, if the nodes have different jobs. For a tier that gets no
-   * clients or keeps no data, return `{ name, hasClients: false }` or `{ name, keepsData: false }`. It is called while
-   * planning, with the number of nodes and the parsed options.
-   */
-  tier?(node: Pick<Node, 'name' | 'index'>, nodes: number, options: Options): string | TierDraft;
-  /**
-   * The time after the last fault within which every client must succeed again, in milliseconds. A run can override it.
-   * Defaults to 15 seconds, which is enough for elections that take a second or two.
-   */
-  readonly recoveryMs?: number;
-  /** How long a node may take to become ready after a start or restart, in milliseconds. Defaults to 15 seconds. */
-  readonly startMs?: number;
-  /**
-   * How long a node must stay down unless it has shut down cleanly, in milliseconds, as until its old session has
-   * expired. By default, it may be started again at once.
-   */
-  readonly restartDelayMs?: number;
-  /**
-   * How long the system takes to detect a lost member, in milliseconds. Faults are lengthened to outlast it, and a cut
-   * of this length counts as a test even if no failover is seen, unless `failover` is true. If omitted, rounds of
-   * faults measure it.
-   */
-  readonly detectionMs?: number;
-  /**
-   * How long the system's locks and leases last, in milliseconds. In the `lock` workload, a grant may then expire this
-   * long after it was requested or renewed. By default, a lock is held until it is released.
-   */
-  readonly leaseMs?: number;
-  /** Returns the `leaseMs` for the parsed options, if they decide it. */
-  leaseFor?(options: Options): number | undefined;
-  /**
-   * Returns the longest election timeout that the given parsed options allow, in milliseconds. A cut of this length
-   * counts as a test. Independent cuts of real nodes last that long, if it is at most a third of the load phase.
-   */
-  electionTimeoutMs?(options: unknown): number;
-  /**
-   * False if no other node can replace the primary. Rounds of faults then do not wait for elections, and
-   * the verdict does not require a failover. If true, a run that should have caused one is valid only if it saw one.
-   */
-  readonly failover?: boolean;
-  /**
-   * Set if at most one node ever leads a term, and never both before and after a restart, as in Raft and Paxos. A run
-   * is then invalid if the nodes' own `status` shows otherwise, so that must read `role` and `term` together.
-   * It may depend on the options.
-   */
-  readonly oneLeaderPerTerm?: boolean | ((options: unknown) => boolean);
-  /**
-   * For a known database, set if only its protocol is known, so that its servers may rely on leases of many seconds. It
-   * then gets the longest faults and spare clients, as unknown systems do.
-   */
-  readonly mayHaveLeases?: boolean;
-  /**
-   * Set if a controller appoints the leader of each group from the replicas that are in sync, as in Kafka. A run then
-   * tries to have a replica appointed that is behind, and no longer owes the rounds about quorums and snapshots.
-   */
-  readonly appointsLeaders?: boolean;
-  /** After how many writes the system compacts its log, so that a node that was away needs a snapshot. */
-  readonly compactsAfter?: number;
-  /**
-   * Set if a node notices that its files are damaged or gone, and then does not vote. Plain Raft and Paxos do not
-   * promise this, so only such systems get the sequence `amnesia` by default.
-   */
-  readonly detectsDataLoss?: boolean;
-  /**
-   * The timeout for `status` and `primaries`, in milliseconds. `defineSystem` defaults it to 500. Otherwise the
-   * defaults are 150 for `status` and 500 for `primaries`.
-   */
-  readonly statusMs?: number;
-  /** The least number of keys that a workload should use at a time, for example so that every shard has some. */
-  readonly minKeys?: number;
-  /** The workloads that the system supports. The first is the default. */
-  readonly workloads: readonly string[];
-  /** Further workloads, which run only if `--workload` names them. They take no turns and are not part of `all`. */
-  readonly workloadsIfNamed?: readonly string[];
-  /** For a known database, the workloads on which `-o` has an effect. Defaults to `workloadsIfNamed`. */
+  /** For nodes that come with their program, the workloads on which `-o` has an effect. Default: `workloadsIfNamed`. */
   readonly optionWorkloads?: readonly string[];
-  /** The capabilities that the system itself provides, such as `membership`, `transfer` or `power-loss`. */
-  readonly capabilities?: readonly Capability[];
-  /**
-   * The nemeses and kinds of fault that the system is not designed to survive, such as `partition` or
-   * `disk/lost-directory`, each with the reason. Runs skip them.
-   */
-  readonly unbearable?: Readonly<Record<string, string>>;
-  /** The nemeses that run only if `--nemesis` names them, such as `kill`, each with the reason. */
-  readonly onlyIfNamed?: Readonly<Record<string, string>>;
-  /**
-   * Where the program gets the time: from the shared C library, or from the vDSO, as Go and static programs do. Clock
-   * faults reach the vDSO only on x86-64. On other processors, they run by default only with `libc`.
-   */
-  readonly readsClock?: 'libc' | 'vdso';
-  /**
-   * Set if the program skews its own wall clock: whenever it reads the time, it adds the seconds in the file that
-   * FAULTLINE_CLOCK_FILE names. The local cluster then sets that variable and does not use libfaketime. `status` must
-   * return `wallMs`.
-   */
-  readonly readsClockFile?: boolean;
-  /** Set if the client is known to report all its errors, even where faultline cannot check that. */
-  readonly trustClient?: boolean;
-  /**
-   * The container image for the nodes. Defaults to faultline's own image, which is Debian with Node.js. Its Python is
-   * `python3-minimal`, which lacks much of the standard library, such as asyncio. The package `python3` has it all.
-   */
-  readonly image?: string;
-  /**
-   * Debian packages to add to faultline's own image. On other nodes, the system's programs must already be installed.
-   */
-  readonly packages?: readonly string[];
-  /**
-   * Given the files in the data folder, returns those that the program only appends to. The program must cope with a
-   * torn write at the end of these files.
-   */
-  appendOnlyFiles?(files: readonly string[]): readonly string[];
-  /**
-   * Whether acknowledged data survives a restart. Defaults to true. If false, faults that stop programs are skipped.
-   */
-  readonly durable?: boolean;
-  /**
-   * Set if a system that is not `durable` keeps its data when it loses one node at a time. It needs `settled`, which
-   * must reject until the system could bear the next loss. A round then stops one node, perhaps several times.
-   */
-  readonly survivesOneLoss?: boolean;
-  /** Installs files and packages on a node before its first start. */
-  install?(node: Node, run: Run<Options>): Promise<void>;
-  /** Starts the node's program by calling `node.start`. */
-  start(node: Node, run: Run<Options>): Promise<void>;
-  /** Resolves once the node responds, even if it cannot serve clients yet. Rejects when the signal aborts. */
-  ready(node: Node, run: Run<Options>, signal: AbortSignal): Promise<void>;
-  /** Returns the node's current view, or undefined if it does not respond before the signal aborts. */
-  status?(node: Node, run: Run<Options>, signal: AbortSignal): Promise<NodeStatus | undefined>;
-  /** Returns the names of the nodes that currently appear to be leaders, newest term first. */
-  primaries?(run: Run<Options>, signal: AbortSignal): Promise<readonly string[]>;
-  /**
-   * Rejects while some nodes have not learned of a failover, and is then called again. After faults, the final reads
-   * wait for it, because a former primary would show them writes that it is about to discard.
-   */
-  settled?(run: Run<Options>, signal: AbortSignal): Promise<void>;
-  /**
-   * Simulates a power failure by discarding unsynced data after the node's program has exited. Returns a description of
-   * the lost data. Declare the `power-loss` capability with it.
-   */
-  powerLoss?(node: Node, run: Run<Options>): Promise<string>;
-  /**
-   * Returns true if, with the given parsed options, acknowledged writes survive a power failure of all nodes. Only then
-   * does `--nemesis all` include `power`. Otherwise returns the reason, followed by the setting that would cure it.
-   */
-  survivesPower?(options: unknown, nodes?: number): true | string;
-  /** Adds and removes cluster members. Declare the `membership` capability with it. */
-  readonly members?: Members;
-  /**
-   * Asks the leader to hand over to `to`, or to a node of its choice, and returns a description of its response.
-   * Rejects if the leader refuses or does not respond, in which case the fault has no effect. Declare the `transfer`
-   * capability with it.
-   */
-  transfer?(leader: string, to: Node | undefined, run: Run<Options>, signal: AbortSignal): Promise<string>;
-  /** Makes a node take a snapshot and discard its log. Rounds call it while followers are away, and before restarts. */
-  compact?(node: Node, run: Run<Options>, signal: AbortSignal): Promise<void>;
-  /** Set if `compact` discards only old versions of the data, so that it makes no follower need a snapshot. */
-  readonly compactKeepsLog?: boolean;
-  /** The administrative calls that run during the load, such as moving a shard. Create them with `defineAdmin`. */
-  readonly admin?: Admin;
-  /**
-   * Returns the shard that now holds a key of a transaction, or undefined if that is uncertain. `group` is the key of
-   * the transaction, and `name` that of the step. Findings then say which shards they involve. Only known
-   * databases are asked.
-   */
-  shardOf?(group: Key | undefined, name: Key): string | undefined;
-  /** Runs the system in a simulation. If absent, the system cannot be simulated. */
-  readonly simulate?: Simulation;
-  /** How clients talk to the system. */
-  readonly client: ClientAdapter<Options>;
 }
 
 /**

@@ -48,6 +48,7 @@ export interface FileMembers {
 export interface FileControls {
   readonly members?: FileMembers;
   readonly compact?: UserFunction;
+  readonly compactKeepsLog?: boolean;
   readonly transfer?: UserFunction;
 }
 
@@ -72,7 +73,7 @@ export function controlsExport(exports: Exports): FileControls {
 /** Throws a usage error if `status` is no function, or if it is missing although `oneLeaderPerTerm` needs it. */
 export function statusExport(exports: Exports): UserFunction | undefined {
   const status = functionExport(exports, 'status');
-  if (status !== undefined || exports['oneLeaderPerTerm'] !== true) return status;
+  if (status !== undefined || !exports['oneLeaderPerTerm']) return status;
   throw mistake(
     misspellingOf('status', exports) ?? 'oneLeaderPerTerm needs status',
     `Export ${SIGNATURES.status}, which returns the node's role and term.`,

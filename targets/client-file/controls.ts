@@ -13,11 +13,12 @@ import { statusError, Watch } from './watch.js';
 
 export const TRANSFER_MS = 5000;
 
-export function controlsOf({ members, compact, transfer }: FileControls): ClusterControls {
+export function controlsOf({ members, compact, compactKeepsLog, transfer }: FileControls): ClusterControls {
   return defined({
     members: members && memberCalls(members),
     compact:
       compact && (async (node: Node, run: Run, signal: AbortSignal) => void (await call(compact, [node], run, signal))),
+    compactKeepsLog,
     transfer: transfer && transferWith(transfer),
   });
 }

@@ -15,7 +15,7 @@ import { scratchFolder } from '../../tests/support/command.js';
 import { adapterTarget } from '../adapter-target.js';
 import { readExports } from './exports.js';
 import { loadClientFile, partsOf } from './load.js';
-import { identifierOf, type Exports } from './members.js';
+import { identifierOf, type Exports, type UserFunction } from './members.js';
 import type { FileNode } from './nodes.js';
 import { startStore } from './testing/store.js';
 
@@ -66,6 +66,16 @@ async function subjectOf(exports: Exports, workload = 'register') {
 /** The system has the setting in the field of the same name. */
 function field(name: keyof System, value: unknown, beside: Exports = {}): Row {
   return { value, observe: ({ system }) => system[name], expected: value, beside };
+}
+
+/** The system has the function in the field of the same name, which passes on its arguments in their order. */
+function method(name: keyof System, result: unknown): Row {
+  const args = ['first', 'second'];
+  return {
+    value: (...given: unknown[]) => (given.slice(0, 2).join() === args.join() ? result : undefined),
+    observe: ({ system }) => (system[name] as UserFunction | undefined)?.(...args),
+    expected: result,
+  };
 }
 
 /** The setting goes into the choice of the services. */
@@ -214,7 +224,51 @@ const ROWS: Readonly<Record<string, Row>> = {
     },
     expected: true,
   },
+  description: field('description', 'A store'),
+  tier: method('tier', 'gateway'),
+  powerLoss: method('powerLoss', 'dropped 3 writes'),
+  capabilities: field('capabilities', ['power-loss']),
+  bugs: field('bugs', [{ name: 'no-fsync' }]),
+  controls: field('controls', [{ name: 'calm' }]),
   startMs: field('startMs', 60_000),
+  ...Object.fromEntries(
+    (
+      [
+        'readsClockFile',
+        'bugsMayCrash',
+        'detectsDataLoss',
+        'countsOnRestarts',
+        'mayHaveLeases',
+        'hasUnlinkedNodes',
+      ] as const
+    ).map((name) => [name, field(name, true)]),
+  ),
+
+  options: {
+    value: { fsync: true, reads: ['quorum', 'local'] },
+    observe: ({ system }) => system.options.safeParse({ reads: 'local' }).data,
+    expected: { fsync: true, reads: 'local' },
+  },
+  workloads: field('workloads', ['queue'], queueIn(new Map())),
+  workloadsIfNamed: {
+    value: ['queue'],
+    observe: ({ system }) => [system.workloads, system.workloadsIfNamed],
+    expected: [['register'], ['queue']],
+    beside: queueIn(new Map()),
+  },
+  compactKeepsLog: field('compactKeepsLog', true, { compact: nothing }),
+  statusMs: field('statusMs', 2000),
+  minKeys: field('minKeys', 16),
+  readsClock: field('readsClock', 'vdso'),
+  primaries: method('primaries', ['n1']),
+  settled: method('settled', 'awaited'),
+  shardOf: method('shardOf', 'shard1'),
+  appendOnlyFiles: method('appendOnlyFiles', ['wal']),
+  quorum: method('quorum', 2),
+  advice: method('advice', { invalid: 'Set sync=always.' }),
+  sqlBegin: method('sqlBegin', 'BEGIN'),
+  electionTimeoutMs: method('electionTimeoutMs', 2000),
+  leaseFor: method('leaseFor', 5000),
 };
 
 /** A queue in memory. It looks at the address of its node, as the trial demands. */
@@ -253,11 +307,20 @@ it('has a row for every name of the reference, and no other', () => {
   const documented = [
     ...[...rowsIn('Settings'), ...rowsIn('Other exports')].flatMap(([first]) => namesIn(first)),
     ...rowsIn('Members').map(([first]) => `members.${namesIn(first)[0]}`),
-    ...namesIn(section('Starting nodes')).filter((name) => name !== 'defineSystem'),
+    ...namesIn(section('Fields of a system').split('\n\n')[0]).filter((name) => name !== 'defineSystem'),
+    ...namesIn(section('Starting nodes')),
   ];
   expect(new Set(documented)).toEqual(new Set(Object.keys(ROWS)));
   const titles = REFERENCE.split('\n## ')[1]?.match(/(?<=^### ).*/gm);
-  expect(titles).toEqual(['Operations', 'Settings', 'Other exports', 'Members', 'Starting nodes', 'Time limits']);
+  expect(titles).toEqual([
+    'Operations',
+    'Settings',
+    'Other exports',
+    'Members',
+    'Fields of a system',
+    'Starting nodes',
+    'Time limits',
+  ]);
 });
 
 describe.each(Object.entries(ROWS))('%s', (name, { value, observe, expected, beside }) => {

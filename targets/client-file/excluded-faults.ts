@@ -1,18 +1,14 @@
 /** Checks the names in the exports `unbearable` and `onlyIfNamed`. A wrong one would let its fault into the run. */
-import type { System } from '../../src/plugin/system.js';
+import { isRecord } from '../../src/history/is-record.js';
 import { nemeses } from '../../runner/registry/built-ins.js';
-import { defined } from '../../runner/shared/defined.js';
 import { unknownName } from '../../runner/shared/suggest.js';
+import type { Exports } from './members.js';
 import { mistake } from './mistake.js';
-import type { Settings } from './settings.js';
 
-export type ExcludedFaults = Pick<System, 'unbearable' | 'onlyIfNamed'>;
-
-/** Returns both exports. Throws a usage error for a name that is no fault. */
-export function excludedFaultsOf({ unbearable, onlyIfNamed }: Settings): ExcludedFaults {
-  for (const fault of Object.keys(unbearable ?? {})) requireFault('unbearable', fault);
-  for (const fault of Object.keys(onlyIfNamed ?? {})) requireNemesis(fault);
-  return defined({ unbearable, onlyIfNamed });
+/** Throws a usage error for a name that is no fault. */
+export function requireFaults({ unbearable, onlyIfNamed }: Exports): void {
+  if (isRecord(unbearable)) for (const fault of Object.keys(unbearable)) requireFault('unbearable', fault);
+  if (isRecord(onlyIfNamed)) for (const fault of Object.keys(onlyIfNamed)) requireNemesis(fault);
 }
 
 function requireFault(setting: string, fault: string): void {
@@ -34,12 +30,4 @@ function requireNemesis(word: string): void {
   requireFault('onlyIfNamed', word);
   if (!Object.hasOwn(nemeses, word))
     throw mistake(`onlyIfNamed takes only whole nemeses, but "${word}" is a kind`, 'Move it to unbearable.');
-}
-
-/** What a file excludes adds to what an adapter or a known database does. */
-export function joinedExclusions(system: ExcludedFaults, file: ExcludedFaults): ExcludedFaults {
-  return defined({
-    unbearable: file.unbearable ? { ...system.unbearable, ...file.unbearable } : system.unbearable,
-    onlyIfNamed: file.onlyIfNamed ? { ...system.onlyIfNamed, ...file.onlyIfNamed } : system.onlyIfNamed,
-  });
 }

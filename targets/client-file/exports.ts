@@ -1,8 +1,7 @@
 import type { ServiceChoice } from '../../src/control/deployment.js';
 import type { Admin } from '../../src/plugin/admin.js';
 import { kindOf } from '../../src/plugin/kinds.js';
-import type { LogPatterns } from '../../src/plugin/log-patterns.js';
-import type { System } from '../../src/plugin/system.js';
+import { SYSTEM_PARTS } from '../../src/plugin/system-fields/table.js';
 import { canPromise, workloads } from '../../runner/registry/built-ins.js';
 import { isDelivery, isLevel, LINEARIZABLE, promiseName, STRICT } from '../../runner/registry/promises.js';
 import { defined } from '../../runner/shared/defined.js';
@@ -15,8 +14,7 @@ import {
   withoutOperations,
   type FileControls,
 } from './controls-export.js';
-import { excludedFaultsOf, type ExcludedFaults } from './excluded-faults.js';
-import { ignoredWarnings, refuseUnusable } from './ignored.js';
+import { ignoredWarnings } from './ignored.js';
 import { hasAny, membersOf, withGroupNames, type Exports, type Functions, type UserFunction } from './members.js';
 import { mistake } from './mistake.js';
 import type { FileNode } from './nodes.js';
@@ -25,6 +23,7 @@ import type { Program } from './program/program.js';
 import { readSettings, type Settings } from './settings.js';
 import { splitOwnNodes, type OwnNodes } from './start.js';
 import type { StatusSource } from './status.js';
+import { traitsOf, type Traits } from './traits.js';
 import { refuseMisspelled, workloadsOf } from './workloads.js';
 
 /** The validated exports of a client file. */
@@ -47,23 +46,7 @@ export interface ClientFile {
   readonly status: StatusSource | undefined;
   readonly admin: Admin<FileNode> | undefined;
   readonly controls: FileControls;
-  /** What the file says about the system. It overrules a known database, but adds to its lists. */
-  readonly traits: Pick<
-    System,
-    | 'detectionMs'
-    | 'recoveryMs'
-    | 'leaseMs'
-    | 'restartDelayMs'
-    | 'compactsAfter'
-    | 'failover'
-    | 'appointsLeaders'
-    | 'oneLeaderPerTerm'
-    | 'survivesPower'
-    | 'durable'
-    | 'survivesOneLoss'
-    | keyof ExcludedFaults
-    | keyof LogPatterns
-  >;
+  readonly traits: Traits;
   /** Whether the system keeps its data across restarts, if the file says so. */
   readonly durable: boolean | undefined;
   /** Whether `txn` knows the step of long readers. */
@@ -77,7 +60,7 @@ export interface ClientFile {
 /** Besides the traits, these exports need no operations, because they also apply to the client of a known database. */
 const CLIENTLESS = [
   ...['nodes', 'withoutClients', 'tiers', 'port', 'leaveOut', 'alsoStart', 'internet', 'mayReach'],
-  ...['status', 'admin', 'members', 'compact', 'transfer'],
+  ...['status', 'admin', 'members', 'compact', 'compactKeepsLog', 'transfer'],
 ];
 const NAME_THE_PROGRAM =
   'Let the program serve its functions with a helper from examples/programs, move the settings there, and name it ' +
@@ -92,14 +75,15 @@ export function readExports(path: string, module: Exports): ClientFile {
   const { own: ownNodes, others: exports } = splitOwnNodes(path, members);
   refuseMisspelled(exports);
   const settings = readSettings(exports);
-  const traits = traitsOf(settings);
+  const { compactKeepsLog, ...traits } = traitsOf(path, exports);
+  requireRecovery(traits, settings);
   const admin = adminExport(exports);
   const available = keepsKnownClient(exports, traits) ? {} : workloadsOf(exports);
+  requireWorkloads(traits, available);
   const promises = promisesOf(settings, available);
   const ownExports = withoutOperations(exports, available);
   const status = statusExport(ownExports);
-  const controls = controlsExport(ownExports);
-  refuseUnusable(ownExports);
+  const controls = { ...controlsExport(ownExports), ...defined({ compactKeepsLog }) };
   return {
     path,
     choice: choiceOf(settings),
@@ -108,57 +92,43 @@ export function readExports(path: string, module: Exports): ClientFile {
     primary: settings.primary,
     ready: settings.ready,
     handledStatuses: handledStatusesOf(settings, available),
-    isTrusted: settings.trustClient === true,
+    isTrusted: traits.trustClient === true,
     valueBytes: settings.valueBytes,
     status: status && {
       ask: status,
-      oneLeaderPerTerm: settings.oneLeaderPerTerm === true,
+      oneLeaderPerTerm: traits.oneLeaderPerTerm ?? false,
       tiered: Object.values(settings.tiers ?? {}).flat(),
     },
     admin,
     controls,
     traits,
-    durable: settings.durable,
+    durable: exports['durable'] as boolean | undefined,
     pauses: settings.extraSteps?.includes(PAUSE_STEP) === true,
-    warnings: [...ignoredWarnings(ownExports, ownNodes !== undefined), ...controlWarnings(ownExports, controls)],
+    warnings: [...ignoredWarnings(ownExports), ...controlWarnings(ownExports, controls)],
     promise: (workload) => promises[workload],
   };
 }
 
-function traitsOf(settings: Settings): ClientFile['traits'] {
-  const { logPatterns, ignoredLogPatterns, detectionMs, leaseMs, failover, oneLeaderPerTerm, survivesPower } = settings;
-  return defined({
-    logPatterns,
-    ignoredLogPatterns,
-    detectionMs,
-    recoveryMs: settings.recoveryMs,
-    leaseMs,
-    restartDelayMs: settings.restartDelayMs,
-    compactsAfter: settings.compactsAfter,
-    failover,
-    appointsLeaders: settings.appointsLeaders,
-    oneLeaderPerTerm,
-    survivesPower: survivesPower === undefined ? undefined : () => survivesPower,
-    // A known database may have settings that make it forget, whatever the file says.
-    durable: settings.durable === false ? false : undefined,
-    ...oneLossOf(settings),
-    ...excludedFaultsOf(settings),
-  });
-}
-
 /** Throws if the file cannot say when its system has recovered. */
-function oneLossOf({ survivesOneLoss, ready }: Settings): Pick<System, 'survivesOneLoss' | 'durable'> {
-  if (survivesOneLoss !== true) return {};
-  if (ready !== undefined) return { survivesOneLoss, durable: false };
+function requireRecovery({ survivesOneLoss, settled }: Traits, { ready }: Settings): void {
+  if (survivesOneLoss !== true || settled !== undefined || ready !== undefined) return;
   throw mistake(
     'survivesOneLoss needs ready',
     'Export ready(nodes). It must throw or return false until every node has joined and all data has its copies.',
   );
 }
 
-function keepsKnownClient(exports: Exports, traits: ClientFile['traits']): boolean {
+function keepsKnownClient(exports: Exports, traits: Traits): boolean {
   const names = Object.keys(exports).filter((name) => name !== 'default');
-  return names.length > 0 && names.every((name) => CLIENTLESS.includes(name) || name in traits);
+  const needsNoClient = (name: string): boolean =>
+    CLIENTLESS.includes(name) || (name in traits && !(name in SYSTEM_PARTS.client));
+  return names.length > 0 && names.every(needsNoClient);
+}
+
+/** Throws if the file names a workload whose operations it lacks. */
+function requireWorkloads(traits: Traits, available: ClientFile['workloads']): void {
+  for (const field of ['workloads', 'workloadsIfNamed'] as const)
+    for (const workload of traits[field] ?? []) lookUp(`workload in ${field}`, workload, available);
 }
 
 function choiceOf({ nodes, withoutClients, tiers, leaveOut, alsoStart, internet, port }: Settings): ServiceChoice {

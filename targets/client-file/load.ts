@@ -43,11 +43,11 @@ export async function loadClientFile(path: string): Promise<LoadedFile> {
 /** Throws a usage error if an export about the file's own nodes is invalid. */
 export function partsOf(file: ClientFile): LoadedFile {
   const { path, choice, traits, warnings, primary, admin, ownNodes: own } = file;
-  const system = Object.keys(file.workloads).length === 0 ? undefined : systemOf(file);
+  const system = Object.keys(file.workloads).length === 0 ? undefined : withChoices(systemOf(file), file);
   const ownNodes = own && system && { name: own.name, system: (name: string) => ownSystem(name, own, system) };
   // Those exports are checked even if an option names other nodes.
   ownNodes?.system(ownNodes.name);
-  const status = file.status && new FileStatus(path, file.status, primary !== undefined);
+  const status = file.status && new FileStatus(path, file.status, (primary ?? traits.primaries) !== undefined);
   const adminCalls = admin && ((port: string) => fileCalls(admin, port));
   return {
     choice,
@@ -57,6 +57,18 @@ export function partsOf(file: ClientFile): LoadedFile {
     tryOut: (run, copyId, signal) => tryFile(file, run, copyId, signal),
     ...defined({ system, ownNodes, status, adminCalls }),
   };
+}
+
+/** The options of a file count for all its workloads, and those that it lists replace the usual choice. */
+function withChoices(system: DeployedSystem, { workloads, traits }: ClientFile): DeployedSystem {
+  const { workloadsIfNamed = [], options } = traits;
+  const all = Object.keys(workloads);
+  const withOptions = { ...system, ...(options && { optionWorkloads: all }) };
+  if (traits.workloads === undefined && workloadsIfNamed.length === 0) return withOptions;
+  const usual = traits.workloads ?? all.filter((name) => !workloadsIfNamed.includes(name));
+  if (usual.length === 0) throw mistake('workloadsIfNamed leaves no workload', 'Remove one from it.');
+  const { preferredWorkload: _, ...client } = system.client;
+  return { ...withOptions, workloads: usual, client };
 }
 
 async function readFile(path: string): Promise<ClientFile> {

@@ -39,6 +39,11 @@ export function withGroupNames<T>(
   return Object.fromEntries(Object.entries(members).map(([key, value]) => [meant(key, value)?.name ?? key, value]));
 }
 
+/** A plug-in's workload may use any name. */
+export function isOperation(name: string): boolean {
+  return Object.values(workloads).some(({ operations }) => name in operations);
+}
+
 export function hasAny(group: unknown, operations: Workload['operations']): boolean {
   return isRecord(group) && Object.keys(operations).some((f) => f in group);
 }

@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../src/errors.js';
+import { show } from '../../src/plugin/show.js';
 
-export { show } from '../../src/plugin/show.js';
+export { show };
 
 export const USE_ADDRESS = 'Connect to the host and port of its first argument, instead of a fixed address.';
 
@@ -12,4 +13,9 @@ export function mistake(message: string, hint: string): FaultlineError {
 /** Adds to the hint for a result that may as well be the server's fault. */
 export function orTrustClient(hint = ''): string {
   return `${hint} If the file is right, add "export const trustClient = true" to get a verdict on the server.`.trim();
+}
+
+export function invalidExport(name: string, value: unknown, row: { example: string; hint?: string }): FaultlineError {
+  const hint = row.hint ?? `Write it like this: export const ${name} = ${row.example};`;
+  return mistake(`${name} cannot be ${show(value)}`, hint);
 }

@@ -1,11 +1,12 @@
 /** The exports with which a client file starts its own nodes. They mean what they mean in `defineSystem`. */
 import { basename, extname } from 'node:path';
-import { defineSystem, type CommandLine, type SystemDraft } from '../../src/plugin/define-system.js';
+import { defineSystem, type SystemDraft } from '../../src/plugin/define-system.js';
+import type { CommandLine } from '../../src/plugin/system-fields/nodes.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import type { System } from '../../src/plugin/system.js';
-import { workloads } from '../../runner/registry/built-ins.js';
-import type { Exports, UserFunction } from './members.js';
+import { isOperation, type Exports, type UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
+import { NODE_FIELDS } from './traits.js';
 
 /** A file's own nodes. `ownSystem` validates the draft. */
 export interface OwnNodes {
@@ -13,20 +14,6 @@ export interface OwnNodes {
   readonly name: string;
   readonly draft: Exports;
 }
-
-/** The exports besides `start`, `name` and `nodes`. */
-export const NODE_FIELDS = [
-  'install',
-  'ports',
-  'peerPorts',
-  'links',
-  'needs',
-  'privateFolders',
-  'image',
-  'packages',
-  'stopSignal',
-  'startMs',
-] as const satisfies readonly (keyof SystemDraft)[];
 
 const MAX_NAME_LENGTH = 40;
 
@@ -42,17 +29,10 @@ export function splitOwnNodes(path: string, exports: Exports): { own: OwnNodes |
   if (name !== undefined && typeof name !== 'string' && !isOperation('name'))
     throw mistake(`name cannot be ${show(name)}`, "Write it like this: export const name = 'mydb';");
   // A list of nodes names the services of a compose project.
-  const count = typeof nodes === 'number' ? { nodes } : {};
-  const isNodeField = (key: string): boolean => NODE_FIELDS.some((field) => field === key) && !isOperation(key);
-  const fields = Object.entries(exports).filter(([key]) => isNodeField(key));
-  const draft = { ...Object.fromEntries(fields), ...count, start };
+  const names = NODE_FIELDS.filter((key) => !isOperation(key) && (key !== 'nodes' || typeof nodes === 'number'));
+  const draft = Object.fromEntries(Object.entries(exports).filter(([key]) => names.includes(key)));
   const others = Object.fromEntries(Object.entries(exports).filter(([key]) => !(key in draft)));
   return { own: { name: systemName(typeof name === 'string' ? name : basename(path, extname(path))), draft }, others };
-}
-
-/** A plug-in's workload may use any name. */
-function isOperation(name: string): boolean {
-  return Object.values(workloads).some(({ operations }) => name in operations);
 }
 
 function systemName(words: string): string {

@@ -2,7 +2,8 @@
 import { z } from 'zod';
 import type { Node } from '../../src/control/cluster.js';
 import { isRecord } from '../../src/history/is-record.js';
-import { statusOf, type RawStatus } from '../../src/plugin/leaders.js';
+import { statusOf } from '../../src/plugin/leaders.js';
+import type { RawStatus } from '../../src/plugin/node-status.js';
 import { hasElectionFields, reportedGroups } from '../../src/plugin/reported-groups.js';
 import type { NodeStatus, Run } from '../../src/plugin/system.js';
 import { show } from './mistake.js';

@@ -1,7 +1,7 @@
 import { clientNodes, labelOf, type Node } from '../../src/control/cluster.js';
 import { FaultlineError, messageOf } from '../../src/errors.js';
 import { looksLikeTypo, messageWithPlace } from '../../src/plugin/client-errors.js';
-import { leadersByStatus } from '../../src/plugin/leaders.js';
+import { hasOneLeaderPerTerm, leadersByStatus } from '../../src/plugin/leaders.js';
 import { recoveryLimitMs } from '../../src/plugin/limits.js';
 import type { ClientAdapter, NodeStatus, Run, System } from '../../src/plugin/system.js';
 import { NS_PER_S } from '../../src/time/clock.js';
@@ -28,7 +28,7 @@ const UNASKED = 'To be asked at the nodes without clients too, return { groups: 
 /** What a client file says about the status of its nodes. */
 export interface StatusSource {
   readonly ask: UserFunction;
-  readonly oneLeaderPerTerm: boolean;
+  readonly oneLeaderPerTerm: NonNullable<System['oneLeaderPerTerm']>;
   /** The services that the file's `tiers` names. */
   readonly tiered: readonly string[];
 }
@@ -129,7 +129,7 @@ export class FileStatus {
       const others = run.cluster.nodes.filter((node) => !first.includes(node));
       replies.push(...(await this.#repliesOf(others, run, signal)));
     } else requireAnswers(replies);
-    requireLeaders(replies, run.tiers, this.source.oneLeaderPerTerm);
+    requireLeaders(replies, run.tiers, hasOneLeaderPerTerm(this.source, run.systemOptions));
   }
 
   #repliesOf(nodes: readonly Node[], run: Run, signal: AbortSignal): Promise<Reply[]> {

@@ -42,9 +42,9 @@ export function systemOf(file: ClientFile): DeployedSystem {
     promise: (workload) => (file.promise(workload) === LINEARIZABLE ? undefined : file.promise(workload)),
     ...(file.primary === undefined ? {} : { primaries }),
     ...(typeof file.primary === 'string' ? { failover: false } : {}),
-    ...file.traits,
     ...(file.ready === undefined ? {} : { complete }),
     ...(file.traits.survivesOneLoss && { settled: (run, signal) => complete(run.cluster.nodes, signal) }),
+    ...file.traits,
     footprint: (runId: string) => `keys that start with ${runId}-, and ${afterward}`,
     probe: (run, signal) => inSession(run, (session) => probe(session, signal)),
     client: {

@@ -19,6 +19,7 @@ import {
 } from './members.js';
 import { mistake, show } from './mistake.js';
 import { SETTING_ROWS } from './settings.js';
+import { TRAIT_FIELDS } from './traits.js';
 import { isConverted } from './values.js';
 
 const HOOK_PARAMETERS: Readonly<Record<string, readonly string[]>> = {
@@ -108,10 +109,11 @@ function functionsOfWorkload(exports: Exports, workload: Workload): Functions {
 export function refuseMisspelled(exports: Exports, ...chosen: readonly Workload[]): void {
   const candidates = [...candidatesFor(exports), ...chosen];
   const functionNames = [...candidates.flatMap(tellingNames), ...HOOKS, 'primary', 'ready'];
-  const otherNames = [...Object.keys(SETTING_ROWS), ...candidates.map((workload) => workload.name)];
+  const settings = [...Object.keys(SETTING_ROWS), ...TRAIT_FIELDS];
+  const otherNames = [...settings, ...candidates.map((workload) => workload.name)];
   for (const [key, value] of Object.entries(exports)) {
     const isGroup = isRecord(value) && key in workloads;
-    if (isGroup || functionNames.includes(key) || key in SETTING_ROWS) continue;
+    if (isGroup || functionNames.includes(key) || settings.includes(key)) continue;
     const names = typeof value === 'function' ? functionNames : otherNames;
     const isMeant = (name: string): boolean => resembles(key, name) || (name === 'promise' && isPromise(value));
     const meant = names.find((name) => !isPresent(exports, name) && isMeant(name));

@@ -26,6 +26,17 @@ export function fieldsOf(module: string, name: string): readonly string[] {
   return [...inherited, ...Object.keys(membersOf(module, name)).map(nameOf)];
 }
 
+/** Looks up the doc comments of the rows of a module's table. The lookup throws for a row that has none. */
+export function rowDocsOf(module: string): (name: string) => string {
+  const rows = declarationsIn(module).matchAll(/^ {4}\/\*\*([^]*?)\*\/\s+(\w+):/gm);
+  const docs = new Map([...rows].map(([, doc = '', name]) => [name, oneLine(doc)]));
+  return (name) => {
+    const doc = docs.get(name);
+    if (doc === undefined) throw new Error(`${module} does not describe ${name}`);
+    return doc;
+  };
+}
+
 /** The doc comment of an exported type or constant. Throws if it has none. */
 export function docOf(module: string, name: string): string {
   const comment = String.raw`/\*\*((?:(?!\*/)[^])*)\*/`;

@@ -8,7 +8,7 @@ import { TRANSFER_MS } from '../../../targets/client-file/controls.js';
 import { identifierOf } from '../../../targets/client-file/members.js';
 import { PRIMARY_MS } from '../../../targets/client-file/session.js';
 import { SETTING_ROWS, type SettingRow } from '../../../targets/client-file/settings.js';
-import { NODE_FIELDS } from '../../../targets/client-file/start.js';
+import { NODE_FIELDS, TRAIT_FIELDS } from '../../../targets/client-file/traits.js';
 import { SETUP_MS } from '../../../targets/client-file/trial.js';
 import { signatureOf } from '../../../targets/client-file/workloads.js';
 import { CALL_MS } from '../../../targets/membership/changes.js';
@@ -47,6 +47,7 @@ export function exportsPage(): Blocks {
 }
 
 function clientFileBlocks(): Blocks {
+  const startOnly = NODE_FIELDS.filter((name) => name !== 'start' && name !== 'nodes');
   return [
     '## Client files',
     '[Your own system](../guide/your-own-system.md) explains how to write a file for `--client`. A program in ' +
@@ -72,10 +73,16 @@ function clientFileBlocks(): Blocks {
     '### Members',
     '`via` is the leader, which may be `node` itself. If no leader is known, the other members take turns.',
     definitions('in `members`', membersOf('targets/client-file/controls-export', 'FileMembers')),
+    '### Fields of a system',
+    `A file can export [the fields of \`defineSystem\`](plugins.md#definesystem): ${andList(TRAIT_FIELDS.map(code))}.`,
+    'They overrule what an adapter or a known database says, but add to its patterns and its excluded faults. ' +
+      'Functions read the options from `node.options`. A program in another language can set only those fields that ' +
+      'are not functions.',
+    'With `trustClient`, wrong answers in the trial and malformed ones in the load are blamed on the server too. ' +
+      '`survivesOneLoss` implies `durable = false`, and can use `ready` in place of `settled`.',
     '### Starting nodes',
     'A file that exports `start(node, run)` starts its own nodes, unless an option names others. `nodes` is then ' +
-      `their number, which defaults to 1. The exports ${andList(['name', ...NODE_FIELDS].map(code))} work ` +
-      '[as in `defineSystem`](plugins.md#definesystem).',
+      `their number, which defaults to 1. Only such a file can export ${andList(startOnly.map(code))}.`,
     '### Time limits',
     table(
       ['call', 'limit'],

@@ -7,10 +7,10 @@ import { ADMIN_CALL_MS } from '../../../runner/registry/built-ins.js';
 import { DEFAULT_LIMITS } from '../../../runner/registry/models.js';
 import { HEAL_MS } from '../../../runner/run/record/heal-phase.js';
 import { CALL_MS } from '../../../runner/run/record/recording.js';
-import { andList, formatDuration } from '../../../runner/shared/text.js';
+import { formatDuration } from '../../../runner/shared/text.js';
 import { membersOf } from './declarations.js';
 import { code, definitions, table, type Blocks } from './markdown.js';
-import { CLIENT_FIELDS, RARE_FIELDS, SYSTEM_FIELDS } from './plugin-fields.js';
+import { CLIENT_FIELDS, systemFieldBlocks } from './plugin-fields.js';
 
 /** Rows of: what is limited, the default, and how to change it. */
 const TIME_LIMITS: readonly (readonly string[])[] = [
@@ -82,13 +82,13 @@ export function pluginsPage(): Blocks {
     '# The plug-in interface',
     'For an introduction, see [testing your own system](../guide/your-own-system.md).',
     '## `defineSystem`',
-    'Fields that end in `Ms` are in milliseconds.',
-    definitions('field', SYSTEM_FIELDS),
-    `The exported type ${code('System')} also documents ${andList(RARE_FIELDS.map(code))}.`,
+    'A [client file](exports.md#fields-of-a-system) can export these fields too. Those that end in `Ms` are in ' +
+      'milliseconds.',
+    ...systemFieldBlocks(),
     '## `client`',
     definitions('field', CLIENT_FIELDS),
     '## `status`',
-    definitions('field', membersOf('src/plugin/system', 'NodeStatus')),
+    definitions('field', membersOf('src/plugin/node-status', 'NodeStatus')),
     'Each entry of `groups` has its own `role`, `leader`, `term` and `gauges`.',
     '## `members`',
     'These are the members of an adapter. [A client file](exports.md#members) has simpler ones.',

@@ -203,7 +203,8 @@ it.each([
   ["unbearable = { 'bit-flip': 'no' }", 'Did you mean disk/bit-flip?'],
   ["unbearable = ['partition']", 'unbearable cannot be'],
   ["onlyIfNamed = { 'kill/all': 'no' }", '"kill/all" is a kind'],
-  ["quorum = () => 1, readsClock = 'libc'", 'only defineSystem takes quorum and readsClock'],
+  ['quorum = 2', 'quorum cannot be 2'],
+  ["workloads = ['bank']", 'unknown workload in workloads "bank"'],
   ['startMs = 300_000', 'startMs needs start(node)'],
 ])('refuses %s', async (source, message) => {
   await expect(clientWith(`${OPERATIONS} export const ${source};`)).rejects.toThrow(message);
@@ -211,8 +212,8 @@ it.each([
 
 it.each([
   [
-    `${START} export const description = 'A store.', options = {};`,
-    ['ignoring description and options, which only defineSystem takes'],
+    `${START} export const client = {}, simulate = {};`,
+    ['ignoring client and simulate, which only defineSystem takes'],
   ],
   ["export const needs = ['addresses'];", ['ignoring needs, because the file exports no start(node)']],
   [`${START} export const name = 'mydb', helper = () => 1;`, []],

@@ -5,7 +5,7 @@ import { nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
-import { isPowerAnswer, POWER_HINT } from '../../../src/plugin/define.js';
+import { isPowerAnswer, POWER_HINT } from '../../../src/plugin/system-fields/promises.js';
 import type { System } from '../../../src/plugin/system.js';
 import { askedPromise, judgedPromise } from '../../registry/promised.js';
 import { pluginFlags } from '../../shared/plugin-files.js';

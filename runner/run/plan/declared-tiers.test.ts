@@ -49,7 +49,7 @@ describe("an adapter's tiers", () => {
     [() => 'a+b', /returned "a\+b"/],
     [() => ({ name: 'a', clients: false }), /instead of one word or \{ name, hasClients, keepsData \}/],
     [(price: string) => price.trim(), /threw an error: .*trim/],
-    [() => Promise.reject(new Error('no')), /must be synchronous/],
+    [() => Promise.reject(new Error('no')), /tier returned a promise/],
   ])('are refused if the function does not give every node a tier (%#)', (tier, message) => {
     expect(() => planRun(adapter({ tier }), 1, 0)).toThrow(message);
   });

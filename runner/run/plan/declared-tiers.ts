@@ -40,14 +40,10 @@ export function declaredTiers(system: System, nodes: number, options: unknown): 
 function ask(call: () => unknown): TierDraft | string {
   try {
     const answer = call();
-    if (answer instanceof Promise) {
-      // Nothing awaits it, so a rejection would end the process.
-      answer.catch(() => undefined);
-      return 'returned a promise, but must be synchronous';
-    }
     const expected = 'one word or { name, hasClients, keepsData }';
     return ANSWER.safeParse(answer).data ?? `returned ${JSON.stringify(answer)} instead of ${expected}`;
   } catch (error) {
+    if (error instanceof FaultlineError) throw error;
     return `threw an error: ${messageWithPlace(error)}`;
   }
 }

@@ -112,8 +112,7 @@ export class Recording {
     const { needsPatience }: LimitedSystem = parts.system;
     this.patience =
       needsPatience && new Patience(stretched(PATIENCE_MS), (note) => this.recorder.note('runner', PATIENCE, note));
-    // An adapter may have a member of its own that is called `shardOf`.
-    this.#shardNotes = new ShardNotes(parts.traits.hasReadSettings ? run.system : {}, this.recorder);
+    this.#shardNotes = new ShardNotes(run.system, this.recorder);
     // Plug-ins use the run as a key, so the nemeses must not get a copy.
     Object.assign(run, {
       keepWrites: () => this.#disruptions?.keepWrites(),

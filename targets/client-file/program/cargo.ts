@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { spawnSync } from '../../../src/fence/own-work.js';
-import type { CommandLine } from '../../../src/plugin/define-system.js';
+import type { CommandLine } from '../../../src/plugin/system-fields/nodes.js';
 import { mistake } from '../mistake.js';
 
 /** The part of the output of `cargo metadata` that names the programs. */

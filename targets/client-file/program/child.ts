@@ -5,7 +5,7 @@ import type { RunningClient } from '../../../src/control/client-place.js';
 import { messageOf } from '../../../src/errors.js';
 import { fencedCommand } from '../../../runner/shared/fence/client-code.js';
 import { spawn } from '../../../src/fence/own-work.js';
-import type { CommandLine } from '../../../src/plugin/define-system.js';
+import type { CommandLine } from '../../../src/plugin/system-fields/nodes.js';
 
 const HAS_PROCESS_GROUPS = process.platform !== 'win32';
 

@@ -1,7 +1,7 @@
 /** How the file of `--client` is run if it is not JavaScript. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
-import type { CommandLine } from '../../../src/plugin/define-system.js';
+import type { CommandLine } from '../../../src/plugin/system-fields/nodes.js';
 import { cargoCommand } from './cargo.js';
 
 export interface Language {

@@ -3,6 +3,9 @@ import { resolve } from 'node:path';
 import { noteClientFile } from '../../../src/fence/callers.js';
 import { allowExport, loadFenced } from '../../../runner/shared/fence/client-code.js';
 import { readExports, type ClientFile } from '../exports.js';
+import { isOperation, type Exports } from '../members.js';
+import { mistake } from '../mistake.js';
+import { NODE_FIELDS, TRAIT_FIELDS } from '../traits.js';
 import type { Launch } from './launch.js';
 import { Program } from './program.js';
 import type { Description } from './protocol.js';
@@ -20,7 +23,17 @@ export async function loadProgram(launch: Launch): Promise<ClientFile> {
   const description = descriptions.get(file) ?? describe(launch);
   descriptions.set(file, description);
   const program = new Program(launch);
-  return { ...readExports(launch.path, standInsFor(program, await description)), program };
+  const exports = standInsFor(program, await description);
+  refuseMethods(exports);
+  return { ...readExports(launch.path, exports), program };
+}
+
+/** Those methods of a system must answer at once, or get objects that cannot be sent to a program. */
+function refuseMethods(exports: Exports): void {
+  const isMethod = (name: string): boolean => typeof exports[name] === 'function' && !isOperation(name);
+  const name = [...TRAIT_FIELDS, ...NODE_FIELDS].find((key) => isMethod(key) && !['start', 'install'].includes(key));
+  if (name === undefined) return;
+  throw mistake(`a program cannot have a function named ${name}`, 'Rename it, or write the client in JavaScript.');
 }
 
 async function describe(launch: Launch): Promise<Description> {
