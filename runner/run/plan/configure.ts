@@ -10,6 +10,7 @@ import type { System } from '../../../src/plugin/system.js';
 import { askedPromise, judgedPromise } from '../../registry/promised.js';
 import { pluginFlags } from '../../shared/plugin-files.js';
 import { guess, lookUp } from '../../shared/suggest.js';
+import { andList } from '../../shared/text.js';
 import { learnSecretsOfOptions } from '../../store/plan-secrets.js';
 import type { Plan } from '../../store/schema.js';
 import { declaredTiers, type DeclaredTiers } from './declared-tiers.js';
@@ -58,12 +59,14 @@ function optionError(error: z.ZodError, system: System, option: Record<string, u
   const [issue] = error.issues;
   if (issue?.code === 'invalid_value' && issue.path.length === 1)
     return choiceError(String(issue.path[0]), issue.values.map(String), option);
-  const list = system.optionWorkloads === undefined ? `faultline reference${pluginFlags()}` : 'The manual';
-  const hint = `${list} lists the options of ${system.name}.`;
+  const names = Object.keys((system.options as { readonly shape?: object }).shape ?? {});
+  const hint =
+    system.optionWorkloads === undefined
+      ? `faultline reference${pluginFlags()} lists the options of ${system.name}.`
+      : `${system.name} takes ${andList(names)}.`;
   const unknown = issue?.code === 'unrecognized_keys' ? issue.keys[0] : undefined;
   if (unknown === undefined)
     return usageError(`-o ${issue?.path.join('.') ?? ''}: ${issue?.message ?? messageOf(error)}`, hint);
-  const names = Object.keys((system.options as { readonly shape?: object }).shape ?? {});
   return usageError(`-o ${unknown}: ${system.name} has no such option.${guess(unknown, names)}`, hint);
 }
 
