@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { startStore } from '../../targets/client-file/testing/store.js';
 import { faultline, scratchFolder } from '../support/command.js';
-import { PYTHON_PREAMBLE } from '../fixtures/programs/setting.js';
+import { pythonClient } from '../fixtures/programs/setting.js';
 
 const { folder, file } = scratchFolder();
 const BROKERS = readFileSync(join(import.meta.dirname, '../../targets/client-file/testing/brokers.ts'), 'utf8');
@@ -40,31 +40,7 @@ it.each([
 });
 
 it('judges a log through a program', async () => {
-  const program = `${PYTHON_PREAMBLE}
-import http.client, pathlib
-# It prints like a double that is another integer.
-FIRST = 1152921504606847000
-def path_of(db, key):
-    # The trial demands that a program reaches its node.
-    server = http.client.HTTPConnection(*db["address"])
-    server.request("GET", "/ping")
-    server.getresponse().read()
-    server.close()
-    path = pathlib.Path(${JSON.stringify(folder)}, key)
-    path.touch()
-    return path
-def send(db, key, value):
-    with path_of(db, key).open("a") as log: log.write(f"{value} ")
-def assign(db, key, offset):
-    db[key] = offset
-def poll(db, key, offset):
-    values = enumerate(path_of(db, key).read_text().split(), FIRST)
-    records = [[at, int(value)] for at, value in values if at >= db[key]]
-    if records: db[key] = records[-1][0] + 1
-    return records
-def connect(node):
-    return {"address": (node.host, node.port)}
-faultline.serve(connect=connect, log={"send": send, "poll": poll, "assign": assign})`;
+  const program = pythonClient('file_log', JSON.stringify(folder));
   const { exitCode, stdout, stderr } = await judge('program', file('program.py', program), 'exactly-once+fifo');
   expect(exitCode, stdout + stderr).toBe(0);
 });

@@ -43,20 +43,7 @@ const UDP_PORT = statsd.address().port;
 const env = { MINE: mine.address, NODE: node.address };
 
 file('send.mjs', "await fetch(`http://${process.argv[2] ?? process.env.TO}/orders`, { method: 'PUT', body: '[]' });");
-file(
-  'native.c',
-  `#include <arpa/inet.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
-void *napi_register_module_v1(void *env, void *exports) {
-  struct sockaddr_in to = {AF_INET, htons(atoi(strchr(getenv("TO"), ':') + 1)), {htonl(INADDR_LOOPBACK)}};
-  int fd = socket(AF_INET, SOCK_STREAM, 0), failed = connect(fd, (struct sockaddr *)&to, sizeof to);
-  close(fd);
-  setenv("NATIVE", failed ? "refused" : "connected", 1);
-  return exports;
-}`,
-);
+const NATIVE = join(import.meta.dirname, '../fixtures/native-client.c');
 const IMPORTS = `import { execFile, execSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -120,7 +107,7 @@ beforeEach(() => {
   mine.connections = 0;
   values.clear();
   if (!existsSync(join(cwd, 'native.node')))
-    execFileSync('cc', ['-shared', '-fPIC', '-o', 'native.node', 'native.c'], { cwd });
+    execFileSync('cc', ['-shared', '-fPIC', '-o', 'native.node', NATIVE], { cwd });
 });
 
 describe.skipIf(obstacle !== undefined)(`a client${skipped}`, { tags: 'essential' }, () => {

@@ -16,35 +16,17 @@ const { folder } = scratchFolder();
 let projects = 0;
 
 const PREAMBLE = `
-import itertools, os, signal, subprocess, sys, threading, time
+import os, signal, subprocess, time
 import client, faultline
 from client import connect, read, write
-
-reads = itertools.count()
-
-def after(count, trouble):
-    """A read that runs into trouble once, or in each process, well into the load."""
-    def troubled(db, key):
-        if next(reads) == count:
-            trouble()
-        return client.read(db, key)
-    return troubled
-
-def once(trouble):
-    def first_time():
-        if not os.path.exists("done"):
-            open("done", "w").close()
-            trouble()
-    return first_time
-
-def serve(**exports):
-    faultline.serve(**{"connect": connect, "read": read, "write": write, **exports})
+from troubles import after, once, reads, serve, serve_with_hooks
 `;
 
 /** A program that changes the template in Python. */
 function projectWith(code: string) {
   const cwd = join(folder, `project-${projects++}-`);
   cpSync(join(import.meta.dirname, '../../examples/programs/python'), cwd, { recursive: true });
+  cpSync(join(import.meta.dirname, '../fixtures/python-clients/troubles.py'), join(cwd, 'troubles.py'));
   writeFileSync(join(cwd, 'main.py'), `${PREAMBLE}\n${code}\n`);
   const start = (...words: string[]) => execa(process.execPath, [BIN, ...words], { cwd, reject: false, all: true });
   async function faultline(...words: string[]) {
@@ -188,20 +170,7 @@ serve(write=quiet, close=lambda db: None)`,
   });
 
   it('can start its own nodes and supply hooks, also in doctor and in a replay', { timeout: 300_000 }, async () => {
-    const { faultline, stored } = projectWith(`
-def start(node):
-    address = node["listen"]["client"]
-    return [${JSON.stringify(process.execPath)}, node["dataDir"] + "/.store.mjs", address["port"], address["host"]]
-
-serve(
-    install=lambda node: {".store.mjs": ${JSON.stringify(STORE)}},
-    start=start,
-    durable=False,
-    ready=lambda nodes: connect(nodes[0]).close(),
-    setup=lambda db: print("the tables are there"),
-    status=lambda node: connect(node).close() or {"role": "leader", "term": 1},
-    admin={"tidy": lambda nodes, seed: f"tidied {nodes[0].name}"},
-)`);
+    const { faultline, stored } = projectWith(`serve_with_hooks(*${JSON.stringify([process.execPath, STORE])})`);
     const doctor = await faultline('doctor', '--client', 'main.py');
     expect(doctor.exitCode, doctor.output).toBe(EXIT.valid);
     const run = await faultline('test', '--client', 'main.py', '--nemesis', 'pause,admin', '--time', '10s');

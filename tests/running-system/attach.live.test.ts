@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -130,26 +131,7 @@ describe.skipIf(obstacle !== undefined)(`etcd with an exporter, attached${skippe
   });
 });
 
-/** From its first moment on, calls every node's possible address in every network, and logs each new caller. */
-const CALLER = `
-import os, signal, socket, sys, time
-data = open("/data/state", "a")  # A node without a data file is never stopped.
-signal.signal(signal.SIGUSR1, lambda *_: os._exit(1))
-me, heard = f"{sys.argv[1]} {time.time()}".encode(), set()
-routes = [line.split()[1] for line in open("/proc/net/route")][1:]
-subnets = [int.from_bytes(bytes.fromhex(route), "little") for route in routes if int(route, 16)]
-udp = socket.socket(type=socket.SOCK_DGRAM | socket.SOCK_NONBLOCK)
-udp.bind(("", 9000))
-while True:
-    for address in [subnet + host for subnet in subnets for host in (2, 3, 4)]:
-        try: udp.sendto(me, (socket.inet_ntoa(address.to_bytes(4, "big")), 9000))
-        except OSError: pass
-    try:
-        while caller := udp.recv(99):
-            if caller not in heard: print(caller.decode(), flush=True)
-            heard.add(caller)
-    except OSError: time.sleep(0.03)
-`;
+const CALLER = readFileSync(join(import.meta.dirname, '../fixtures/udp-caller.py'), 'utf8');
 
 describe.skipIf(obstacle !== undefined)(
   `nodes in two networks, attached${skipped}`,

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { expect, it, vi } from 'vitest';
 import { startStore } from '../../targets/client-file/testing/store.js';
 import { BIN, faultline, run, scratchFolder } from '../support/command.js';
-import { PYTHON_PREAMBLE } from '../fixtures/programs/setting.js';
+import { pythonClient } from '../fixtures/programs/setting.js';
 
 const { folder, file } = scratchFolder();
 const FUNCTIONS = `const url = ({ host, port }, key) => 'http://' + host + ':' + port + '/' + key;
@@ -100,23 +100,7 @@ it.each([
 });
 
 it('removes the keys of a program after Ctrl-C', { timeout: 150_000 }, async () => {
-  const { store, flags } = await target(
-    'lists.py',
-    `${PYTHON_PREAMBLE}
-import urllib.error, urllib.request
-def send(node, method, key, body=None):
-    request = urllib.request.Request(f"http://{node.host}:{node.port}/{key}", body, method=method)
-    return urllib.request.urlopen(request).read()
-def read(node, key):
-    try: return send(node, "GET", key)
-    except urllib.error.HTTPError as error:
-        if error.code != 404: raise
-faultline.serve(
-    read=read,
-    append=lambda node, key, value: send(node, "PATCH", key, str(value).encode()),
-    remove=lambda node, key: send(node, "DELETE", key),
-)`,
-  );
+  const { store, flags } = await target('lists.py', pythonClient('http_lists'));
   const command = faultline('test', ...flags, '--results', join(folder, 'program'));
   await vi
     .waitFor(() => expect([...store.data.keys()].join()).toMatch(/-k\d/), 120_000)

@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { describe, it, type TestContext } from 'vitest';
 import { EXIT } from '../../src/errors.js';
 import { transactionalLog } from '../../targets/client-file/testing/transactional-log.js';
+import { pythonClient } from '../fixtures/programs/setting.js';
 import { faultline, scratchFolder } from '../support/command.js';
 
 type Operations = Readonly<Record<string, (...args: never[]) => unknown>>;
@@ -111,28 +112,11 @@ describe.concurrent('a client on several nodes', { timeout: 120_000 }, () => {
       }
       export const book = (db, key) => db.ask('book', key)${ending};`,
     );
-  const program = (afterError: string): string =>
-    file(
-      `program${count++}.py`,
-      `import json, socket, sys
-sys.dont_write_bytecode = True
-sys.path.insert(0, ${JSON.stringify(join(import.meta.dirname, '../../examples/programs/python'))})
-import faultline
-def ask(address, *request):
-    with socket.create_connection(address) as connection:
-        connection.sendall(json.dumps(request).encode() + b"\\n")
-        return json.loads(connection.makefile().readline())
-def connect(node):
-    return [(node.host, node.port), (node.host, ask((node.host, node.port), "advertise"))]
-def book(db, key):
-    try: return ask(db[0], "book", key)
-    except (OSError, ValueError): return ${afterError}
-faultline.serve(connect=connect, book=book)`,
-    );
+  const program = (args: string): string => file(`program${count++}.py`, pythonClient('two_addresses', args));
 
   it.for([
     ['its driver finds the nodes by itself', () => discovering('.catch(() => false)')],
-    ['it is a program', () => program('False')],
+    ['it is a program', () => program('fails_over=False')],
   ] as const)('is refused for hiding errors even if %s', async ([, client], test) => {
     const { exitCode, output } = await testSeats(client(), test);
     test.expect(output).toContain('book hides errors');
@@ -141,7 +125,7 @@ faultline.serve(connect=connect, book=book)`,
 
   it.for([
     ['its driver finds the nodes by itself', () => discovering('')],
-    ['it is a program that fails over to an address that it has learned', () => program('ask(db[1], "book", key)')],
+    ['it is a program that fails over to an address that it has learned', () => program('fails_over=True')],
   ] as const)('passes if %s', async ([, client], test) => {
     const { exitCode, output } = await testSeats(client(), test);
     test.expect(exitCode, output).toBe(EXIT.valid);

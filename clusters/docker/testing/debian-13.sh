@@ -1,3 +1,4 @@
+#!/bin/sh
 # Usage: sh debian-13.sh ROOT MIRROR
 #
 # Installs Debian 13 in the folder ROOT, with Docker and Podman, and with all that a virtual machine needs to boot it.

@@ -1,3 +1,4 @@
+#!/bin/sh
 # Usage: sh other-engine.sh ROOT FOLDER COMMAND...
 #
 # Runs an engine from the Debian system in ROOT, until standard input closes. All that it writes goes to FOLDER, which

@@ -1,4 +1,4 @@
-import { chmodSync, chownSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, chownSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -69,17 +69,8 @@ longerRuns(obstacle, () => {
 });
 
 /** Node.js cannot map files or align buffers, so these programs are in Python. `f` has two durable pages of `o`. */
-const PRELUDE = `
-import ctypes, errno, fcntl, mmap, os, signal, socket, stat, sys
-os.chdir(sys.argv[1])
-def page(byte): m = mmap.mmap(-1, 4096); m.write(byte * 4096); return m
-def pages(path='f'): return open(path, 'rb').read()[::4096].replace(b'\\0', b'0').decode()
-def rw(flags=0, path='f'): return os.open(path, os.O_RDWR | flags)
-def put(path, text): f = rw(os.O_CREAT, path); os.write(f, text); return f
-def sync(path): os.fsync(os.open(path, os.O_RDONLY))
-def die(): os.kill(os.getpid(), signal.SIGKILL)
-def names(path='.'): return sorted(os.listdir(path))
-libc = ctypes.CDLL(None, use_errno=True)
+const PRELUDE = `${readFileSync(join(import.meta.dirname, 'testing/prelude.py'), 'utf8')}
+import errno, fcntl, socket, stat
 `;
 
 /** A name, a program, what is printed after the cut, and the text that this must give. */

@@ -22,6 +22,7 @@ const USERS = [
 /** Makes the login shell print a banner without a final newline. */
 const NOISE = 'printf "Welcome to {$HOSTNAME}"; printf "it is late" >&2\n';
 const SUDOERS = '/etc/sudoers';
+const HOST_SCRIPT = fileURLToPath(new URL('host.sh', import.meta.url));
 let made = 0;
 
 export type TestUser = 'root' | (typeof USERS)[number]['name'];
@@ -217,22 +218,6 @@ async function makeAccounts(folder: string): Promise<void> {
   );
 }
 
-/** `ip netns exec` also creates a mount namespace, so these mounts are private to the host and vanish with it. */
-const HOST_SCRIPT = `
-folder=$1 layer=$2 config=$3; shift 3
-mount --bind "$folder/passwd" /etc/passwd
-mount --bind "$folder/sudoers" ${SUDOERS}
-if [ $# -gt 0 ]; then
-  mount -t tmpfs tmpfs "$layer"
-  mkdir "$layer/upper" "$layer/work"
-  mount -t overlay overlay -o "lowerdir=/usr,upperdir=$layer/upper,workdir=$layer/work" /usr
-  rm -f "$@"
-fi
-mount --bind /tmp /tmp
-mount -o remount,ro,bind /tmp
-exec ${SSHD} -D -e -f "$config"
-`;
-
 async function startHost(prefix: string, i: number, folder: string, without: readonly string[]): Promise<TestHost> {
   const [namespace, address] = [`${prefix}h${i}`, `10.79.0.${i + 1}`];
   await ip('netns', 'add', namespace);
@@ -264,9 +249,9 @@ async function startHost(prefix: string, i: number, folder: string, without: rea
       'exec',
       namespace,
       'sh',
-      '-ec',
       HOST_SCRIPT,
-      'sh',
+      SSHD,
+      SUDOERS,
       folder,
       join(folder, `layer${i}`),
       join(folder, `sshd${i}`),

@@ -13,7 +13,18 @@ def prepared(db):
 
 
 def binary(db):
-    values = [True, 2**40, 1.5, Decimal("-12345.06700"), Decimal("0.00001"), "é", UUID(int=1), Jsonb([1]), b"\1", None]
+    values = [
+        True,
+        2**40,
+        1.5,
+        Decimal("-12345.06700"),
+        Decimal("0.00001"),
+        "é",
+        UUID(int=1),
+        Jsonb([1]),
+        b"\1",
+        None,
+    ]
     return len(db.execute("SELECT " + ", ".join(["%b"] * len(values)), values, binary=True).fetchone())
 
 
