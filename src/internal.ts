@@ -209,6 +209,7 @@ export { claimsToLead } from './plugin/leaders.js';
 export * from './plugin/limits.js';
 export { forEachLine } from './plugin/lines.js';
 export type { LogPattern, LogPatterns } from './plugin/log-patterns.js';
+export { withMembers } from './plugin/membership/system.js';
 export * from './plugin/model.js';
 export * from './plugin/nemesis.js';
 export {

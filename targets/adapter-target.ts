@@ -1,5 +1,6 @@
 import { ownershipOn } from '../runner/registry/cluster-facts.js';
 import type { ClusterProvider } from '../src/control/provider.js';
+import { withMembers } from '../src/plugin/membership/system.js';
 import type { System } from '../src/plugin/system.js';
 import { isBuiltInSystem, systems } from '../runner/registry/built-ins.js';
 import type { TargetNodes, TargetSystem } from '../runner/run/target.js';
@@ -7,7 +8,6 @@ import { lookUp } from '../runner/shared/suggest.js';
 import type { StoredPlan } from '../runner/store/schema.js';
 import { withUsersRules } from './adapter/system.js';
 import { withoutNeedlessDetection } from './detection.js';
-import { withMembers } from './membership/system.js';
 import { impliesSystem, ownSystemOf } from './own-nodes.js';
 import { sparingOfOwnNodes } from './spared.js';
 import { usualFootprint, withClientFile } from './system.js';

@@ -6,6 +6,7 @@ import type { ClusterControls, DeployedSystem } from '../src/plugin/known-databa
 import { leadersByStatus } from '../src/plugin/leaders.js';
 import { startLimitMs } from '../src/plugin/limits.js';
 import { joinedPatterns } from '../src/plugin/log-patterns.js';
+import { withMembers } from '../src/plugin/membership/system.js';
 import { withFields } from '../src/plugin/system-fields/use.js';
 import type { System, ClientAdapter, Run } from '../src/plugin/system.js';
 import { canPromise } from '../runner/registry/built-ins.js';
@@ -17,7 +18,6 @@ import { clientPortOf } from './client-file/nodes.js';
 import { withoutNeedlessDetection } from './detection.js';
 import { knownDatabase } from './known-database.js';
 import { notePorts, untilListening } from './listening.js';
-import { withMembers } from './membership/system.js';
 import { setUpWhenComplete, untilComplete, untilRejoined } from './recognize/complete.js';
 import { resolveHosts } from './resolve-hosts.js';
 import { requireData, unsparedFaults, withSmallDisk } from './spared.js';

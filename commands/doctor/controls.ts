@@ -8,7 +8,7 @@ import { waitUntil } from '../../src/time/wait.js';
 import { heeding } from '../../src/time/within.js';
 import { Recorder } from '../../runner/run/record/recorder.js';
 import { compactLogs } from '../../runner/run/record/rounds/compaction.js';
-import { MemberChanges } from '../../targets/membership/changes.js';
+import { MemberChanges } from '../../src/plugin/membership/changes.js';
 import { failure, ok, type DoctorFinding } from './finding.js';
 import { hasLeader } from './leaders.js';
 import type { DoctorTrial } from './trial.js';

@@ -1,22 +1,41 @@
-import { FaultlineError, type Node, type ProgramSpec, type Run } from '../../src/internal.js';
+import { FaultlineError, messageOf, type Node, type ProgramSpec, type Run } from '../../src/internal.js';
+import { initialSettings, type Initial, type Seating } from './controls.js';
 import { etcdOptions } from './etcd-options.js';
+
+/** The seats of the nodes that faultline starts. A returning node joins as a new member with an empty disk. */
+export const OWN_SEATING: Seating = {
+  seatOf: (node, run) => ({ name: node.name, peerURLs: [peerUrlOf(node, run)] }),
+  join: async (node, initial, run, untilServing) => {
+    await untilServing(async () => {
+      // etcd exits if it cannot fetch the member list from its peers.
+      if ((await node.state()) !== 'stopped') return;
+      await node
+        .start(etcdProgram(node, run, initial))
+        .catch((error: unknown) => run.log(`${node.name} cannot join yet: ${messageOf(error)}`));
+      node.expectEnd(true);
+    });
+    node.expectEnd(false);
+  },
+};
+
+/** Starts a node as a founding member. */
+export function startMember(node: Node, run: Run): Promise<void> {
+  const seats = run.cluster.nodes.map((each) => OWN_SEATING.seatOf(each, run));
+  return node.start(etcdProgram(node, run, initialSettings(seats, 'new')));
+}
 
 /**
  * Returns the single address by which all members know a node. On relays, where each peer dials a different address to
  * reach it, this is the node's alias.
  */
-export function peerUrlOf(node: Node, run: Run): string {
+function peerUrlOf(node: Node, run: Run): string {
   const { port } = node.listen('peer');
   const other = run.cluster.nodes.find(({ name }) => name !== node.name) ?? node;
   const host = node.alias?.host ?? other.peer(node.name, 'peer').host;
   return `http://${host}:${port}`;
 }
 
-/**
- * Builds the etcd command for a node. `members` lists the initial cluster, or the cluster that the node joins,
- * including itself.
- */
-export function etcdProgram(node: Node, run: Run, members: readonly Node[], state: 'new' | 'existing'): ProgramSpec {
+function etcdProgram(node: Node, run: Run, initial: Initial): ProgramSpec {
   const { heartbeatMs, electionTimeoutMs, snapshotCount } = etcdOptions.parse(run.systemOptions);
   if (electionTimeoutMs < 5 * heartbeatMs)
     throw new FaultlineError(
@@ -37,8 +56,7 @@ export function etcdProgram(node: Node, run: Run, members: readonly Node[], stat
     'listen-peer-urls': `http://${peer.host}:${peer.port}`,
     'initial-advertise-peer-urls': peerUrlOf(node, run),
     'listen-metrics-urls': `http://${metrics.host}:${metrics.port}`,
-    'initial-cluster': members.map((member) => `${member.name}=${peerUrlOf(member, run)}`).join(','),
-    'initial-cluster-state': state,
+    ...initial,
     'initial-cluster-token': run.id,
     'heartbeat-interval': heartbeatMs,
     'election-timeout': electionTimeoutMs,

@@ -1,20 +1,17 @@
-/** Membership changes, compactions and handovers in a private copy of an etcd cluster. */
-import { posix } from 'node:path';
+/** Membership changes, compactions and handovers in an etcd cluster that exists only for the run. */
 import { z } from 'zod';
 import {
   labelOf,
   messageOf,
   waitUntil,
   type ClusterControls,
-  type CommandChanges,
   type MemberCalls,
   type Node,
   type Run,
 } from '../../src/internal.js';
-import { flag, namespaceOf } from '../deployed.js';
+import { namespaceOf } from '../deployed.js';
 import type { Gateway } from './gateway.js';
 import { at } from './login.js';
-import { variableFor } from './settings.js';
 import { get, put } from './store.js';
 
 const TRANSFER_MS = 3000;
@@ -25,105 +22,87 @@ const listSchema = z.object({ members: z.array(memberSchema) });
 type Member = z.infer<typeof memberSchema>;
 
 /** What stays the same when a node joins again. */
-export const seatSchema = memberSchema.omit({ ID: true });
-export type Seat = z.infer<typeof seatSchema>;
+export type Seat = Omit<Member, 'ID'>;
 
-/** Returns the seat of each node, given their member IDs. Undefined unless the account may administer the cluster. */
-export async function seatsOf(
-  gateway: Gateway,
-  ids: readonly string[],
-  signal: AbortSignal,
-): Promise<readonly Seat[] | undefined> {
-  try {
-    // Like the controls, this needs the role root if authentication is on.
-    await gateway.post('/v3/auth/user/list', {}, signal);
-    const members = await membersAt(gateway, signal);
-    return ids.map((id) => seatSchema.parse(members.find(({ ID }) => ID === id)));
-  } catch {
-    signal.throwIfAborted();
-    return undefined;
-  }
+/** The settings with which a member without data starts, by the names of their flags. */
+export type Initial = Readonly<Record<'initial-cluster' | 'initial-cluster-state', string>>;
+
+/** What the controls must know of how the members were started. */
+export interface Seating {
+  readonly seatOf: (node: Node, run: Run) => Seat;
+  /** Runs a new member with these settings, at least until `untilServing` ends. */
+  readonly join: (node: Node, initial: Initial, run: Run, untilServing: UntilServing) => Promise<void>;
 }
 
-/** Whether further flags and variables reach etcd. A script may not pass them on, and a file overrules them. */
-export async function takesSettings(node: Node): Promise<boolean> {
-  const { argv = [], env = {} } = node.instance ?? {};
-  const file = (await flag(node, '--config-file', '-config-file')) ?? env['ETCD_CONFIG_FILE'];
-  const discovers = [...argv, ...Object.keys(env)].some((word) => /^(--?|ETCD_)discovery/i.test(word));
-  return posix.basename(argv[0] ?? '') === 'etcd' && file === undefined && !discovers;
-}
+/** Waits until a new member has committed a write, and so has a log. `prepare` runs before each attempt. */
+type UntilServing = (prepare?: () => Promise<void>) => Promise<void>;
 
-/** `seats` has the order of the nodes. */
-export function etcdControls(seats: readonly Seat[], canRejoin: boolean): ClusterControls {
+/** Returns the commands that leave the members as they are. */
+export function etcdCommands(seatOf: Seating['seatOf']): Omit<ClusterControls, 'members'> {
   return {
-    ...(canRejoin && { members: memberCalls(seats) }),
     compact,
     // etcd has no command that shortens its Raft log.
     compactKeepsLog: true,
-    transfer: async (name, to, { cluster: { nodes }, clock }, signal) => {
+    transfer: async (name, to, run, signal) => {
+      const { nodes } = run.cluster;
       const leader = nodes.find((node) => node.name === name) as Node;
-      const successor = to ?? nodes[(leader.index + 1) % nodes.length] ?? leader;
-      const limit = clock.within(TRANSFER_MS, signal);
-      await at(leader, nodes, async (gateway) => {
-        const target = (await membersAt(gateway, limit)).find((member) => isAt(member, seats[successor.index]));
-        if (target === undefined) throw new Error(`${labelOf(successor)} is no member`);
-        await gateway.post('/v3/maintenance/transfer-leadership', { targetID: target.ID }, limit);
+      const candidates = to === undefined ? [...nodes.slice(leader.index + 1), ...nodes.slice(0, leader.index)] : [to];
+      const limit = run.clock.within(TRANSFER_MS, signal);
+      return at(leader, nodes, async (gateway) => {
+        const members = await membersAt(gateway, limit);
+        const idOf = (node: Node): string | undefined => memberAt(seatOf(node, run), members)?.ID;
+        const successor = candidates.find(idOf);
+        if (successor === undefined) throw new Error(to ? `${labelOf(to)} is no member` : 'there is no other member');
+        await gateway.post('/v3/maintenance/transfer-leadership', { targetID: idOf(successor) }, limit);
+        return `${labelOf(leader)} handed over to ${labelOf(successor)}`;
       });
-      return `${labelOf(leader)} handed over to ${labelOf(successor)}`;
     },
   };
 }
 
-function memberCalls(seats: readonly Seat[]): MemberCalls {
+/** Returns the settings with which a member founds a cluster of these seats, or joins it. */
+export function initialSettings(seats: readonly Seat[], state: 'new' | 'existing'): Initial {
+  const peers = seats.flatMap(({ name, peerURLs }) => peerURLs.map((url) => `${name}=${url}`));
+  return { 'initial-cluster': peers.join(','), 'initial-cluster-state': state };
+}
+
+/** Returns the calls that remove and add members. */
+export function etcdMembers({ seatOf, join }: Seating): MemberCalls {
+  const seated = (members: readonly Member[], run: Run): readonly Node[] =>
+    run.cluster.nodes.filter((node) => memberAt(seatOf(node, run), members) !== undefined);
   return {
     addsBeforeStart: true,
     // A member changes its list when it applies the entry, and not when it appends it.
     listsOnlyCommitted: true,
-    list: async (via, { cluster: { nodes } }, signal) => {
-      const members = await at(via, nodes, (gateway) => membersAt(gateway, signal));
-      return nodes.filter(({ index }) => members.some((member) => isAt(member, seats[index])));
-    },
-    remove: (node, via, { cluster }, signal) =>
-      at(via, cluster.nodes, async (gateway) => {
-        const member = (await membersAt(gateway, signal)).find((each) => isAt(each, seats[node.index]));
+    list: async (via, run, signal) => seated(await at(via, run.cluster.nodes, (api) => membersAt(api, signal)), run),
+    remove: (node, via, run, signal) =>
+      at(via, run.cluster.nodes, async (gateway) => {
+        const member = memberAt(seatOf(node, run), await membersAt(gateway, signal));
         if (member !== undefined) await gateway.post('/v3/cluster/member/remove', { ID: member.ID }, signal);
       }),
     add: async (node, via, run, signal) => {
-      const { peerURLs } = seats[node.index] as Seat;
+      const { peerURLs } = seatOf(node, run);
       const answer = await at(via, run.cluster.nodes, (api) =>
         api.post('/v3/cluster/member/add', { peerURLs }, signal),
       );
-      const { members } = listSchema.parse(answer);
-      const taken = seats.filter((seat) => members.some((member) => isAt(member, seat)));
-      await bootstrap(node, taken, run, signal);
+      const seats = seated(listSchema.parse(answer).members, run).map((each) => seatOf(each, run));
+      await join(node, initialSettings(seats, 'existing'), run, waitAt(node, run, signal));
     },
   };
 }
 
-/** Runs a new member until it has a log. With that, etcd ignores the `initial` settings of its usual command. */
-async function bootstrap(node: Node, seats: readonly Seat[], run: Run, signal: AbortSignal): Promise<void> {
+function waitAt(node: Node, run: Run, signal: AbortSignal): UntilServing {
   const { clock, cluster } = run;
-  const peers = seats.flatMap(({ name, peerURLs }) => peerURLs.map((url) => `${name}=${url}`));
-  const changes = changesFor(node, { 'initial-cluster': peers.join(','), 'initial-cluster-state': 'existing' });
   const write = (gateway: Gateway): Promise<number> =>
     put(gateway, `${namespaceOf(run)}/joined`, node.name, clock.within(ATTEMPT_MS, signal));
-  const serves = (): Promise<boolean> => at(node, cluster.nodes, write).then(Boolean, () => false);
-  await node.withOneOff?.(changes, async () => {
+  return async (prepare) => {
+    const serves = async (): Promise<boolean> => {
+      await prepare?.();
+      return at(node, cluster.nodes, write).then(Boolean, () => false);
+    };
     // The signal has the limit, which grows with the log that the member must fetch.
     await waitUntil(`a write at ${labelOf(node)}`, serves, { clock, timeoutMs: Infinity, intervalMs: 100, signal });
-  });
-}
-
-/** etcd takes the last of two flags, but refuses a flag whose variable is set too. */
-function changesFor({ instance }: Node, settings: Readonly<Record<string, string>>): CommandChanges {
-  const args: string[] = [];
-  const env: Record<string, string> = {};
-  for (const [name, value] of Object.entries(settings)) {
-    const variable = variableFor(name);
-    if (instance?.env[variable] === undefined) args.push(`--${name}=${value}`);
-    else env[variable] = value;
-  }
-  return { args, env };
+  };
 }
 
 /** Discards all old revisions, and rewrites the node's database file without them. */
@@ -138,11 +117,12 @@ function compact(node: Node, run: Run, signal: AbortSignal): Promise<void> {
   });
 }
 
-async function membersAt(gateway: Gateway, signal: AbortSignal): Promise<readonly Member[]> {
+/** Returns one member's view of the membership. */
+export async function membersAt(gateway: Gateway, signal: AbortSignal): Promise<readonly Member[]> {
   return listSchema.parse(await gateway.post('/v3/cluster/member/list', {}, signal)).members;
 }
 
 /** A member has no name until it has started. */
-function isAt({ peerURLs }: Member, seat: Seat | undefined): boolean {
-  return peerURLs.some((url) => seat?.peerURLs.includes(url));
+function memberAt(seat: Seat, members: readonly Member[]): Member | undefined {
+  return members.find(({ peerURLs }) => peerURLs.some((url) => seat.peerURLs.includes(url)));
 }

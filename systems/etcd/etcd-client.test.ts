@@ -57,7 +57,8 @@ function open(port: number, { options = {}, workload = 'register', promise }: Se
     context,
     testRun({
       system: { name: 'etcd' },
-      cluster: {},
+      id: 'a',
+      cluster: { nodes: [context.node] },
       systemOptions: options,
       workload,
       promise,
@@ -122,8 +123,8 @@ describe('an operation', () => {
     expect(asked[0]).toEqual({
       path: '/v3/kv/txn',
       body: {
-        compare: [{ key: base64('faultline/k'), result: 'EQUAL', target: 'VALUE', value: base64('1') }],
-        success: [{ request_put: { key: base64('faultline/k'), value: base64('2') } }],
+        compare: [{ key: base64('faultline-a/k'), result: 'EQUAL', target: 'VALUE', value: base64('1') }],
+        success: [{ request_put: { key: base64('faultline-a/k'), value: base64('2') } }],
       },
     });
   });
@@ -151,7 +152,7 @@ describe('an operation', () => {
     });
     expect(await invoke(set.client, 'add', 4)).toEqual({ type: 'ok', value: 4 });
     expect(await invoke(set.client, 'read')).toEqual({ type: 'ok', value: [4, 'x'] });
-    expect(set.asked[1]?.body).toMatchObject({ key: base64('faultline/k/'), range_end: base64('faultline/k0') });
+    expect(set.asked[1]?.body).toMatchObject({ key: base64('faultline-a/k/'), range_end: base64('faultline-a/k0') });
     const counter = await clientOf(
       ({ path }) => done(path === '/v3/kv/range' ? { kvs: [entry(3)] } : { succeeded: true }),
       { workload: 'counter' },
@@ -170,7 +171,7 @@ describe('an operation', () => {
     expect(asked[0]?.body).toMatchObject({ compare: [{ target: 'VERSION', version: '0' }] });
     expect(asked[2]?.body).toMatchObject({
       compare: [{ target: 'VALUE', value: base64('1') }],
-      success: [{ request_delete_range: { key: base64('faultline/k') } }],
+      success: [{ request_delete_range: { key: base64('faultline-a/k') } }],
     });
   });
 });

@@ -1,19 +1,18 @@
 import {
   defineClient,
   EVENTUAL,
-  exchangerFor,
   failed,
   messageOf,
   type Call,
   type ClientAdapter,
-  type ClientContext,
   type Exchanger,
   type Key,
-  type Run,
 } from '../../src/internal.js';
+import { namespaceOf } from '../deployed.js';
 import { etcdOptions } from './etcd-options.js';
 import { Gateway } from './gateway.js';
 import { GrantLease, leaseFor, LeaseKeeper } from './lease.js';
+import { exchangerAt } from './login.js';
 import { changeIf, get, getAll, put, remove, removeAll } from './store.js';
 
 /** A client's connection to its node. */
@@ -35,9 +34,6 @@ interface Connection {
   seen: number;
 }
 
-/** Says how a client reaches its node, and where its keys are. */
-type Access = (context: ClientContext, run: Run) => { readonly http: Exchanger; readonly prefix: string };
-
 /**
  * Clients that stay with their node and never retry. A transaction whose condition is false has no effect and fails.
  *
@@ -45,91 +41,80 @@ type Access = (context: ClientContext, run: Run) => { readonly http: Exchanger; 
  * and is read as a range. A lock is a key that holds the name of the grant: it is created only if absent, and deleted
  * only if the name matches. Without a lease, it stays exclusive even if its holder is slow or partitioned.
  */
-export const etcdClientsWith = (access: Access): ClientAdapter =>
-  defineClient({
-    routes: false,
-    connect: async (context, run): Promise<Connection> => {
-      const { reads, bugs, leaseSeconds } = etcdOptions.parse(run.systemOptions);
-      const { http, prefix } = access(context, run);
-      const gateway = new Gateway(http, context.node.endpoint('client'));
-      const leases = bugs.includes('lease-lock') ? new LeaseKeeper(gateway, leaseSeconds, run.clock) : undefined;
-      return {
-        http,
+export const etcdClients: ClientAdapter = defineClient({
+  routes: false,
+  connect: async ({ node }, run): Promise<Connection> => {
+    const { reads, bugs, leaseSeconds } = etcdOptions.parse(run.systemOptions);
+    const http = exchangerAt(node, run.cluster.nodes);
+    const gateway = new Gateway(http, node.endpoint('client'));
+    const leases = bugs.includes('lease-lock') ? new LeaseKeeper(gateway, leaseSeconds, run.clock) : undefined;
+    return {
+      http,
+      gateway,
+      place: (key) => `${namespaceOf(run)}/${key ?? ''}`,
+      sets: run.workload === 'set',
+      serializable: reads === 'serializable' || bugs.includes('serializable-reads') || run.promise === EVENTUAL,
+      session: reads === 'serializable' && run.promise !== EVENTUAL,
+      leases,
+      leaseMs: leaseFor(run.systemOptions),
+      seen: 0,
+    };
+  },
+  operations: {
+    read,
+    readReplica: (connection, call, signal) =>
+      read({ ...connection, serializable: true, session: false }, call, signal),
+    write: async (connection, { key, value }, signal) =>
+      saw(connection, await put(connection.gateway, connection.place(key), value, signal)),
+    cas: async (connection, { key, value }, signal) => {
+      const [from, to] = value as readonly [unknown, unknown];
+      const { done, revision } = await changeIf(
+        connection.gateway,
+        { key: connection.place(key), is: 'value', value: from },
+        { put: connection.place(key), value: to },
+        signal,
+      );
+      saw(connection, revision);
+      if (!done) throw failed('cas-mismatch');
+    },
+    append: async ({ gateway, place }, { key, value }, signal) =>
+      (await modify(gateway, place(key), (list) => [...((list ?? []) as readonly unknown[]), value], signal)).length,
+    add: async ({ gateway, place, sets }, { key, value }, signal) => {
+      if (!sets) return modify(gateway, place(key), (total) => ((total ?? 0) as number) + value, signal);
+      await put(gateway, `${place(key)}/${JSON.stringify(value)}`, value, signal);
+      return undefined;
+    },
+    deleteKey: ({ gateway, place, sets }, { key }, signal) =>
+      sets ? removeAll(gateway, `${place(key)}/`, signal) : remove(gateway, place(key), signal),
+    // Every write gets a new revision.
+    generate: ({ gateway, place }, { key }, signal) => put(gateway, place(key), 0, signal),
+    acquire: async ({ gateway, place, leases, leaseMs }, { key, value }, signal) => {
+      const lease =
+        leaseMs === undefined
+          ? await leases?.grant(signal)
+          : await new GrantLease(gateway, place(key), value).create(leaseMs, signal);
+      const { done, revision } = await changeIf(
         gateway,
-        place: (key) => `${prefix}/${key ?? ''}`,
-        sets: run.workload === 'set',
-        serializable: reads === 'serializable' || bugs.includes('serializable-reads') || run.promise === EVENTUAL,
-        session: reads === 'serializable' && run.promise !== EVENTUAL,
-        leases,
-        leaseMs: leaseFor(run.systemOptions),
-        seen: 0,
-      };
+        { key: place(key), is: 'absent' },
+        { put: place(key), value, ...(lease === undefined ? {} : { lease }) },
+        signal,
+      );
+      if (!done) throw failed('held', 'another client holds the lock');
+      if (lease !== undefined) leases?.keep(lease);
+      return revision;
     },
-    operations: {
-      read,
-      readReplica: (connection, call, signal) =>
-        read({ ...connection, serializable: true, session: false }, call, signal),
-      write: async (connection, { key, value }, signal) =>
-        saw(connection, await put(connection.gateway, connection.place(key), value, signal)),
-      cas: async (connection, { key, value }, signal) => {
-        const [from, to] = value as readonly [unknown, unknown];
-        const { done, revision } = await changeIf(
-          connection.gateway,
-          { key: connection.place(key), is: 'value', value: from },
-          { put: connection.place(key), value: to },
-          signal,
-        );
-        saw(connection, revision);
-        if (!done) throw failed('cas-mismatch');
-      },
-      append: async ({ gateway, place }, { key, value }, signal) =>
-        (await modify(gateway, place(key), (list) => [...((list ?? []) as readonly unknown[]), value], signal)).length,
-      add: async ({ gateway, place, sets }, { key, value }, signal) => {
-        if (!sets) return modify(gateway, place(key), (total) => ((total ?? 0) as number) + value, signal);
-        await put(gateway, `${place(key)}/${JSON.stringify(value)}`, value, signal);
-        return undefined;
-      },
-      deleteKey: ({ gateway, place, sets }, { key }, signal) =>
-        sets ? removeAll(gateway, `${place(key)}/`, signal) : remove(gateway, place(key), signal),
-      // Every write gets a new revision.
-      generate: ({ gateway, place }, { key }, signal) => put(gateway, place(key), 0, signal),
-      acquire: async ({ gateway, place, leases, leaseMs }, { key, value }, signal) => {
-        const lease =
-          leaseMs === undefined
-            ? await leases?.grant(signal)
-            : await new GrantLease(gateway, place(key), value).create(leaseMs, signal);
-        const { done, revision } = await changeIf(
-          gateway,
-          { key: place(key), is: 'absent' },
-          { put: place(key), value, ...(lease === undefined ? {} : { lease }) },
-          signal,
-        );
-        if (!done) throw failed('held', 'another client holds the lock');
-        if (lease !== undefined) leases?.keep(lease);
-        return revision;
-      },
-      renew: ({ gateway, place }, { key, value }, signal) => new GrantLease(gateway, place(key), value).renew(signal),
-      release: async ({ gateway, place, leases }, { key, value }, signal) => {
-        const { done } = await changeIf(
-          gateway,
-          { key: place(key), is: 'value', value },
-          { remove: place(key) },
-          signal,
-        );
-        leases?.drop();
-        if (!done) throw failed('not-held', 'that grant does not hold the lock');
-      },
-    },
-    close: ({ http, leases }) => {
+    renew: ({ gateway, place }, { key, value }, signal) => new GrantLease(gateway, place(key), value).renew(signal),
+    release: async ({ gateway, place, leases }, { key, value }, signal) => {
+      const { done } = await changeIf(gateway, { key: place(key), is: 'value', value }, { remove: place(key) }, signal);
       leases?.drop();
-      http[Symbol.dispose]();
+      if (!done) throw failed('not-held', 'that grant does not hold the lock');
     },
-  });
-
-export const etcdClients = etcdClientsWith(({ process }, { cluster }) => ({
-  http: exchangerFor(cluster, String(process)),
-  prefix: 'faultline',
-}));
+  },
+  close: ({ http, leases }) => {
+    leases?.drop();
+    http[Symbol.dispose]();
+  },
+});
 
 async function read(connection: Connection, { key }: Call, signal: AbortSignal): Promise<unknown> {
   const { gateway, place, sets, serializable } = connection;

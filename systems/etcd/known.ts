@@ -1,17 +1,13 @@
 import { z } from 'zod';
 import {
   HttpClient,
-  isRecord,
   labelOf,
   messageOf,
   plural,
-  pollerFor,
   type Client,
   type DatabaseFacts,
   type DeployedSystem,
   type Node,
-  type NodeStatus,
-  type Run,
 } from '../../src/internal.js';
 import {
   builtIn,
@@ -27,23 +23,20 @@ import {
   withClients,
 } from '../deployed.js';
 import { heedingQuota } from '../shared/quota.js';
-import { etcdControls, seatSchema, seatsOf, takesSettings } from './controls.js';
-import { etcdClientsWith } from './etcd-client.js';
+import { describeEtcd, readsLocally } from './description.js';
 import { etcdOptions } from './etcd-options.js';
 import { etcdSystem } from './index.js';
-import { leaseFor } from './lease.js';
-import { withLog } from './log.js';
-import { ASKS_FOR_LOGIN, at, exchangerAt } from './login.js';
-import { BACKEND_QUOTA, metricsAt } from './metrics.js';
+import { ASKS_FOR_LOGIN, at, isDenied, KEY } from './login.js';
+import { BACKEND_QUOTA } from './metrics.js';
 import { survivesPower } from './power.js';
-import { nodeStatusOf, raftStatusAt, type RaftStatus } from './raft-status.js';
+import { raftStatusAt, type RaftStatus } from './raft-status.js';
+import { controlsOf, seatSchema, seatsOf, takesSettings } from './seats.js';
 import { compactsAfter } from './snapshots.js';
+import { statusAt } from './status.js';
 import { get, removeAll } from './store.js';
 
 const DEFAULT_ELECTION_MS = 1000;
 const LOGIN = 'ETCDCTL_USER=name:password';
-/** A key that the account must be allowed to read. */
-const KEY = 'faultline-';
 const settingsSchema = z.object({
   electionMs: z.number(),
   hasRaftStatus: z.boolean().default(false),
@@ -53,12 +46,6 @@ const settingsSchema = z.object({
   canRejoin: z.boolean().default(false),
   /** Present if all members are nodes, and keep a short log. */
   compactsAfter: z.number().optional(),
-});
-const statusSchema = z.object({
-  header: z.object({ cluster_id: z.string(), member_id: z.string() }),
-  version: z.string(),
-  leader: z.string().optional(),
-  raftTerm: z.string().default('0'),
 });
 
 export const knownEtcd = builtIn(etcdSystem, {
@@ -149,39 +136,23 @@ async function checkRead(node: Node, nodes: readonly Node[], signal: AbortSignal
   }
 }
 
+/** Adds to the description what matters only on servers that faultline has not set up. */
 function deployed(settings: z.infer<typeof settingsSchema>): DeployedSystem {
-  const { electionMs, hasRaftStatus, hasOutsiders, seats, canRejoin } = settings;
-  const unwatched = etcdClientsWith(({ node }, run) => ({
-    http: exchangerAt(node, run.cluster.nodes),
-    prefix: namespaceOf(run),
-  }));
-  const clients = heedingQuota(withLog(unwatched, namespaceOf), BACKEND_QUOTA);
-  const status = hasRaftStatus ? statusFromRaft : statusFromApi;
+  const { electionMs, seats, canRejoin } = settings;
+  const described = describeEtcd(settings);
+  const clients = heedingQuota(described.client, BACKEND_QUOTA);
   return {
-    workloads: etcdSystem.workloads,
-    workloadsIfNamed: etcdSystem.workloadsIfNamed ?? [],
+    ...described,
     options: etcdOptions.pick({ reads: true, leases: true }),
-    leaseFor,
-    optionWorkloads: ['register', 'append', 'set', 'counter', 'lock'],
-    promise: (workload, options = {}) => etcdSystem.promise?.(options, workload),
-    advice: (workload, options) => etcdSystem.advice?.(options, workload),
+    optionWorkloads: described.workloads,
     conditions: ({ systemOptions }) =>
-      etcdOptions.parse(systemOptions).reads === 'serializable'
+      readsLocally(systemOptions)
         ? 'reads: serializable instead, so each member answers from its own copy, which may lag.'
         : undefined,
-    unbearable: { ...etcdSystem.unbearable },
     // Members wait for up to twice the election timeout.
     ...(electionMs > DEFAULT_ELECTION_MS ? { detectionMs: 2 * electionMs, recoveryMs: 15 * electionMs } : {}),
-    status,
     ...(settings.compactsAfter !== undefined && { compactsAfter: settings.compactsAfter }),
-    ...(seats && { clusterControls: etcdControls(seats, canRejoin) }),
-    // If another member led throughout, no node would claim a term, and the run would have no verdict.
-    oneLeaderPerTerm: hasRaftStatus && !hasOutsiders,
-    primaries: async (run, signal) =>
-      (await Promise.all(run.cluster.nodes.map((node) => status(node, run, signal))))
-        .filter((each) => each?.role === 'leader')
-        .sort((a, b) => Number(b?.term) - Number(a?.term))
-        .flatMap((each) => each?.leader ?? []),
+    ...(seats && { clusterControls: controlsOf(seats, canRejoin) }),
     footprint: (id) =>
       `keys that start with ${namespaceOf({ id })}/, and removes them afterward. ` +
       'Their old revisions take space until you compact',
@@ -197,32 +168,6 @@ function deployed(settings: z.infer<typeof settingsSchema>): DeployedSystem {
   };
 }
 
-const namesByCluster = new WeakMap<Run['cluster'], Map<string | undefined, string>>();
-
-/** The node at which each member first answered, by its ID. */
-function namesOf({ cluster }: Run, id: string, node: Node): ReadonlyMap<string | undefined, string> {
-  const names = namesByCluster.get(cluster) ?? new Map<string | undefined, string>();
-  namesByCluster.set(cluster, names);
-  return names.has(id) ? names : names.set(id, node.name);
-}
-
-async function statusFromRaft(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
-  const raft = await raftStatusAt(pollerFor(run.cluster), node.endpoint('client'), signal);
-  if (raft === undefined) return undefined;
-  const names = namesOf(run, raft.id, node);
-  // Behind a load balancer, one leader would look like two.
-  return names.get(raft.id) === node.name ? nodeStatusOf(raft, names.get(raft.lead)) : undefined;
-}
-
-/** Its term is that of the last applied entry, which is enough to rank the leaders. */
-async function statusFromApi(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
-  const found = await statusAt(node, run.cluster.nodes, signal).catch(() => undefined);
-  if (found === undefined) return undefined;
-  const leader = namesOf(run, found.header.member_id, node).get(found.leader);
-  const role = leader === node.name ? 'leader' : 'follower';
-  return { role, term: found.raftTerm, ...(leader === undefined ? {} : { leader }) };
-}
-
 /** Ends the run if authentication begins and there is no password, because a correct cluster would look stuck. */
 function needingPassword(client: Client, node: Node): Client {
   return {
@@ -234,25 +179,4 @@ function needingPassword(client: Client, node: Node): Client {
       return outcome;
     },
   };
-}
-
-function statusAt(node: Node, nodes: readonly Node[], signal: AbortSignal): Promise<z.infer<typeof statusSchema>> {
-  return at(node, nodes, async (gateway) => {
-    try {
-      return statusSchema.parse(await gateway.post('/v3/maintenance/status', {}, signal));
-    } catch (error) {
-      if (!isDenied(error)) throw error;
-    }
-    // Only root may ask in 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11. A local read and the metrics tell almost as much.
-    const { header } = await gateway.post('/v3/kv/range', { key: btoa(KEY), serializable: true }, signal);
-    const { member_id: id, raft_term: raftTerm } = isRecord(header) ? header : {};
-    const metrics = await metricsAt(node, signal);
-    const version = /^etcd_server_version\{server_version="(.*?)"/m.exec(metrics)?.[1] ?? '3';
-    const leader = /^etcd_server_is_leader 1$/m.test(metrics) ? id : undefined;
-    return statusSchema.parse({ header, version, leader, raftTerm });
-  });
-}
-
-function isDenied(error: unknown): boolean {
-  return messageOf(error).includes('permission denied');
 }

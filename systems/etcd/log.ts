@@ -11,6 +11,7 @@ import {
   type Node,
   type Run,
 } from '../../src/internal.js';
+import { namespaceOf } from '../deployed.js';
 import { Gateway } from './gateway.js';
 import { exchangerAt, loginHeadersAt } from './login.js';
 import { get, put } from './store.js';
@@ -18,11 +19,11 @@ import { Watch, type WatchEvent } from './watch.js';
 
 type LogRecord = readonly [offset: number, value: number];
 
-/** Adds the operations of a log to a client. `prefixOf` says where the keys of a run are. */
-export function withLog(client: ClientAdapter, prefixOf: (run: Run) => string): ClientAdapter {
+/** Adds the operations of a log to a client. */
+export function withLog(client: ClientAdapter): ClientAdapter {
   const logs = defineClient({
     routes: false,
-    connect: ({ node }, run) => new EtcdLog(node, run, prefixOf(run)),
+    connect: ({ node }, run) => new EtcdLog(node, run, namespaceOf(run)),
     operations: {
       send: (log, call, signal) => log.send(call, signal),
       tombstone: (log, call, signal) => log.tombstone(call, signal),

@@ -5,6 +5,8 @@ import { Gateway, textOf } from './gateway.js';
 const LOGIN_MS = 5000;
 /** etcd's answer to a request without a token once authentication is on. Such a request has no effect. */
 export const ASKS_FOR_LOGIN = 'user name is empty';
+/** A key that the account must be allowed to read. */
+export const KEY = 'faultline-';
 
 /** The clients of a node share a token, because etcd takes long to check a password. */
 const tokens = new WeakMap<Node, Promise<string>>();
@@ -53,6 +55,11 @@ export async function at<T>(node: Node, nodes: readonly Node[], use: (gateway: G
 export async function loginHeadersAt(node: Node): Promise<Readonly<Record<string, string>>> {
   const authorization = await tokens.get(node);
   return authorization === undefined ? {} : { authorization };
+}
+
+/** Whether a request failed because the account may not make it. */
+export function isDenied(error: unknown): boolean {
+  return messageOf(error).includes('permission denied');
 }
 
 function errorOf(exchange: Awaited<ReturnType<Exchanger['exchange']>>): string {

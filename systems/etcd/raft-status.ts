@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Endpoint, Exchanger, NodeStatus } from '../../src/internal.js';
 
 /** Timeout for a status request, in milliseconds. */
-export const STATUS_MS = 2000;
+const STATUS_MS = 2000;
 
 /** Raft prints IDs in hexadecimal, and the API in decimal. */
 const memberId = z

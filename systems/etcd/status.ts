@@ -1,64 +1,62 @@
-import { exchangerFor, isRecord, pollerFor, type Node, type NodeStatus, type Run } from '../../src/internal.js';
-import { rankedNodes } from '../shared/ranked.js';
-import { peerUrlOf } from './command.js';
-import { Gateway, textOf } from './gateway.js';
-import { nodeStatusOf, raftStatusAt, STATUS_MS } from './raft-status.js';
+/** The two ways to ask a member who leads. */
+import { z } from 'zod';
+import { isRecord, pollerFor, type Node, type NodeStatus, type Run } from '../../src/internal.js';
+import { at, isDenied, KEY } from './login.js';
+import { metricsAt } from './metrics.js';
+import { nodeStatusOf, raftStatusAt } from './raft-status.js';
 
-export interface EtcdMember {
-  readonly id: string;
-  /** The node that the member runs on, or undefined if it is not part of this run. */
-  readonly node: string | undefined;
-  /** Whether it has ever started. */
-  readonly started: boolean;
+const statusSchema = z.object({
+  header: z.object({ cluster_id: z.string(), member_id: z.string() }),
+  version: z.string(),
+  leader: z.string().optional(),
+  raftTerm: z.string().default('0'),
+});
+
+const namesByCluster = new WeakMap<Run['cluster'], Map<string | undefined, string>>();
+
+/** The node at which each member first answered, by its ID. */
+function namesOf({ cluster }: Run, id: string, node: Node): ReadonlyMap<string | undefined, string> {
+  const names = namesByCluster.get(cluster) ?? new Map<string | undefined, string>();
+  namesByCluster.set(cluster, names);
+  return names.has(id) ? names : names.set(id, node.name);
 }
 
-/** Calls `use` with a client for the node's API. */
-export async function withGateway<T>(node: Node, run: Run, use: (gateway: Gateway) => Promise<T>): Promise<T> {
-  using http = exchangerFor(run.cluster);
-  return await use(new Gateway(http, node.endpoint('client')));
+/** Asks the member's Raft loop, which also shows candidates and the current term. */
+export async function statusFromRaft(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
+  const raft = await raftStatusAt(pollerFor(run.cluster), node.endpoint('client'), signal);
+  if (raft === undefined) return undefined;
+  const names = namesOf(run, raft.id, node);
+  // Behind a load balancer, one leader would look like two.
+  return names.get(raft.id) === node.name ? nodeStatusOf(raft, names.get(raft.lead)) : undefined;
 }
 
-/** Returns the members that a node knows, or undefined if it does not respond in time. */
-export function askMembers(node: Node, run: Run, signal: AbortSignal): Promise<readonly EtcdMember[] | undefined> {
-  const bounded = run.clock.within(STATUS_MS, signal);
-  return withGateway(node, run, (gateway) => membersAt(gateway, run, bounded)).catch(() => undefined);
+/** Its term is that of the last applied entry, which is enough to rank the leaders. */
+export async function statusFromApi(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
+  const found = await statusAt(node, run.cluster.nodes, signal).catch(() => undefined);
+  if (found === undefined) return undefined;
+  const leader = namesOf(run, found.header.member_id, node).get(found.leader);
+  const role = leader === node.name ? 'leader' : 'follower';
+  return { role, term: found.raftTerm, ...(leader === undefined ? {} : { leader }) };
 }
 
-/** Returns one node's view of the membership. */
-export async function membersAt(gateway: Gateway, run: Run, signal: AbortSignal): Promise<readonly EtcdMember[]> {
-  const { body } = await gateway.ask('/v3/cluster/member/list', {}, signal);
-  const nodes = new Map(run.cluster.nodes.map((node) => [peerUrlOf(node, run), node.name]));
-  const list: readonly unknown[] = Array.isArray(body['members']) ? body['members'] : [];
-  return list.filter(isRecord).map((member) => {
-    const [url] = Array.isArray(member['peerURLs']) ? (member['peerURLs'] as readonly unknown[]) : [];
-    return {
-      id: textOf(member['ID']),
-      node: nodes.get(String(url)),
-      started: typeof member['name'] === 'string' && member['name'] !== '',
-    };
-  });
-}
-
-/** Returns the node's status, or undefined if it does not respond in time. */
-export async function statusOf(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
-  const [raft, members] = await Promise.all([
-    raftStatusAt(pollerFor(run.cluster), node.endpoint('client'), signal),
-    askMembers(node, run, signal),
-  ]);
-  if (raft === undefined || members === undefined) return undefined;
-  const status = nodeStatusOf(raft, members.find(({ id }) => id === raft.lead)?.node);
-  const isRemoved = status.role !== 'leader' && !members.some(({ id }) => id === raft.id);
-  return {
-    ...status,
-    ...(isRemoved ? { role: 'no member' } : {}),
-    gauges: { ...status.gauges, members: members.length },
-  };
-}
-
-/** Returns the names of the nodes that claim to be leader, highest term first. */
-export async function leadersOf(run: Run, signal: AbortSignal): Promise<readonly string[]> {
-  return rankedNodes(run, async (node) => {
-    const raft = await raftStatusAt(pollerFor(run.cluster), node.endpoint('client'), signal);
-    return raft !== undefined && raft.lead === raft.id ? raft.term : undefined;
+/** Returns what the maintenance API says about a member. */
+export function statusAt(
+  node: Node,
+  nodes: readonly Node[],
+  signal: AbortSignal,
+): Promise<z.infer<typeof statusSchema>> {
+  return at(node, nodes, async (gateway) => {
+    try {
+      return statusSchema.parse(await gateway.post('/v3/maintenance/status', {}, signal));
+    } catch (error) {
+      if (!isDenied(error)) throw error;
+    }
+    // Only root may ask in 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11. A local read and the metrics tell almost as much.
+    const { header } = await gateway.post('/v3/kv/range', { key: btoa(KEY), serializable: true }, signal);
+    const { member_id: id, raft_term: raftTerm } = isRecord(header) ? header : {};
+    const metrics = await metricsAt(node, signal);
+    const version = /^etcd_server_version\{server_version="(.*?)"/m.exec(metrics)?.[1] ?? '3';
+    const leader = /^etcd_server_is_leader 1$/m.test(metrics) ? id : undefined;
+    return statusSchema.parse({ header, version, leader, raftTerm });
   });
 }

@@ -11,7 +11,7 @@ import { SETTING_ROWS, type SettingRow } from '../../../targets/client-file/sett
 import { NODE_FIELDS, TRAIT_FIELDS } from '../../../targets/client-file/traits.js';
 import { SETUP_MS } from '../../../targets/client-file/trial.js';
 import { signatureOf } from '../../../targets/client-file/workloads.js';
-import { CALL_MS } from '../../../targets/membership/changes.js';
+import { CALL_MS } from '../../../src/plugin/membership/changes.js';
 import * as app from '../../../applications/entries/reference.js';
 import { membersOf } from './declarations.js';
 import { code, definitions, table, type Blocks } from './markdown.js';

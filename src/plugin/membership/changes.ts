@@ -1,13 +1,13 @@
-import { labelOf, type Node } from '../../src/control/cluster.js';
-import { isReplicated } from '../../src/control/tiers.js';
-import { messageOf } from '../../src/errors.js';
-import type { MemberCalls } from '../../src/plugin/known-database.js';
-import { catchUpMs, startLimitMs } from '../../src/plugin/limits.js';
-import type { Members, Run } from '../../src/plugin/system.js';
-import { whoLeads } from '../../src/plugin/who-leads.js';
-import { retry } from '../../src/time/retry.js';
-import { heeding } from '../../src/time/within.js';
-import { majoritySize } from '../../src/control/grudges.js';
+import { labelOf, type Node } from '../../control/cluster.js';
+import { isReplicated } from '../../control/tiers.js';
+import { messageOf } from '../../errors.js';
+import type { MemberCalls } from '../known-database.js';
+import { catchUpMs, startLimitMs } from '../limits.js';
+import type { Members, Run } from '../system.js';
+import { whoLeads } from '../who-leads.js';
+import { retry } from '../../time/retry.js';
+import { heeding } from '../../time/within.js';
+import { majoritySize } from '../../control/grudges.js';
 
 /** The time limits of the calls. Only `add` may have to wait for a node to catch up. */
 export const CALL_MS = { remove: 3000, list: 1000, add: 15_000 };

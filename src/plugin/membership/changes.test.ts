@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { testClock } from '../../clusters/sim/testing/clock.js';
-import type { Node } from '../../src/control/cluster.js';
-import type { MemberCalls } from '../../src/plugin/known-database.js';
-import type { Members, System } from '../../src/plugin/system.js';
-import { testRun } from '../../src/plugin/testing/run.js';
+import { testClock } from '../../../clusters/sim/testing/clock.js';
+import type { Node } from '../../control/cluster.js';
+import type { MemberCalls } from '../known-database.js';
+import type { Members, System } from '../system.js';
+import { testRun } from '../testing/run.js';
 import type { MemberChanges } from './changes.js';
 import { withMembers } from './system.js';
 

@@ -1,6 +1,6 @@
-import type { Client } from '../../src/plugin/client.js';
-import type { MemberCalls } from '../../src/plugin/known-database.js';
-import type { System } from '../../src/plugin/system.js';
+import type { Client } from '../client.js';
+import type { MemberCalls } from '../known-database.js';
+import type { System } from '../system.js';
 import { MemberChanges } from './changes.js';
 
 const NOT_JOINED = { code: 'not-joined', message: 'faultline has emptied this node, and it has not joined yet' };
