@@ -6,7 +6,7 @@ import { isBuiltInSystem, systems } from '../runner/registry/built-ins.js';
 import type { TargetNodes, TargetSystem } from '../runner/run/target.js';
 import { lookUp } from '../runner/shared/suggest.js';
 import type { StoredPlan } from '../runner/store/schema.js';
-import { withUsersRules } from './adapter/system.js';
+import { withUsersRules } from './client-file/adapter.js';
 import { withoutNeedlessDetection } from './detection.js';
 import { impliesSystem, ownSystemOf } from './own-nodes.js';
 import { sparingOfOwnNodes } from './spared.js';

@@ -2,7 +2,6 @@ import { FaultlineError } from '../errors.js';
 import { changesData, stepsOf } from '../history/changes.js';
 import { notData } from '../history/data.js';
 import type { ClientAdapter, Run } from './system.js';
-import { rulesIn, takingRules, type CallRules } from './call-rules.js';
 import type { Call, Client, ClientContext, Outcome } from './client.js';
 import { isLogResult, logResult } from './log-results.js';
 import { isLogTransaction, partialIn, transactionOutcome, withPartialResults } from './log-transactions.js';
@@ -24,6 +23,9 @@ export interface CallValues {
   readonly add: number;
   readonly propose: WrittenValue;
 }
+
+/** Shared by all copies of the package that may be loaded. */
+const PARTS = Symbol.for('faultline.client.parts');
 
 const ECHOES: ReadonlySet<string> = new Set(['write', 'cas'] satisfies readonly (keyof CallValues)[]);
 
@@ -103,7 +105,7 @@ export function defineClient<C, F extends string, Options = unknown>(
   const open = async (context: ClientContext, run: Run<Options>, signal: AbortSignal): Promise<Client> => {
     try {
       const connection = await parts.connect(context, run, signal);
-      return new PartedClient<C>(parts, connection, run, worked, rulesIn(context));
+      return new PartedClient<C>(parts, connection, run, worked);
     } catch (error) {
       throw looksLikeTypo(error) ? typo(run.system.name, 'connect', error) : error;
     }
@@ -134,27 +136,33 @@ export function defineClient<C, F extends string, Options = unknown>(
       throw looksLikeTypo(error) ? typo(run.system.name, 'setup', error) : error;
     }
   };
-  return takingRules<ClientAdapter<Options>>({
+  const openEither: typeof open = (context, run, signal) => {
+    // Simulated nodes have no sockets.
+    const watchesSockets = parts.routes !== false && run.cluster.exchange === undefined;
+    return watchesSockets ? openWatched(context, run, signal) : open(context, run, signal);
+  };
+  return {
     operations: Object.keys(operations),
     readOnly: parts.readOnly ?? ['read'],
     routes,
     pauses: () => parts.pauses === true,
-    open: (context, run, signal) => {
-      // Simulated nodes have no sockets.
-      const watchesSockets = parts.routes !== false && run.cluster.exchange === undefined;
-      return watchesSockets ? openWatched(context, run, signal) : open(context, run, signal);
-    },
+    open: Object.assign(openEither, { [PARTS]: parts }),
     async teardown({ id }) {
       routings.get(id)?.[Symbol.dispose]();
       routings.delete(id);
     },
     ...(parts.setup === undefined ? {} : { setup: prepare }),
     ...(parts.setupMs === undefined ? {} : { setupMs: parts.setupMs }),
-  });
+  };
+}
+
+/** The parts from which `defineClient` has made a client, unless its `open` has been replaced since. */
+export function partsOf(client: ClientAdapter): AnyParts<unknown> | undefined {
+  return (client as { readonly open: { readonly [PARTS]?: AnyParts<unknown> } }).open[PARTS];
 }
 
 /** ClientParts with operations that can be looked up by any name. */
-type AnyParts<C> = Omit<ClientParts<C>, 'operations'> & {
+export type AnyParts<C> = Omit<ClientParts<C>, 'operations'> & {
   readonly operations: Readonly<Record<string, ClientOperation<C>>>;
 };
 
@@ -189,21 +197,11 @@ class PartedClient<C> implements Client {
     private readonly connection: C,
     private readonly run: Pick<Run, 'system' | 'operations'>,
     private readonly worked: Set<string>,
-    private readonly rules: CallRules | undefined,
   ) {}
 
   async invoke(call: Call, signal: AbortSignal): Promise<Outcome> {
     const operation = this.#operationFor(call.f);
     const onlyReads = this.parts.readOnly?.includes(call.f) ?? !changesData(call, this.run.operations);
-    if (this.rules !== undefined) {
-      return this.rules({
-        call,
-        onlyReads,
-        perform: async () => this.#returned(call, await operation(this.connection, call, signal)),
-        outcomeOfResult: (result) => this.#outcomeOfResult(call, onlyReads, result),
-        outcomeOfError: (thrown) => this.#outcomeOfError(call, onlyReads, thrown, signal),
-      });
-    }
     let result: unknown;
     try {
       result = this.#returned(call, await operation(this.connection, call, signal));

@@ -28,10 +28,12 @@ export function adviceOn(
 ): string {
   const anotherAccepts = accepting !== undefined && accepting !== node;
   const isReplica = anotherAccepts || NOT_PRIMARY.test(message);
-  if (session.isWrite(call) && isReplica) return adviceOnReplica(session, node, accepting);
+  const isFile = session.file.adapter === undefined;
+  if (isFile && session.isWrite(call) && isReplica) return adviceOnReplica(session, node, accepting);
   if (code === 'aborted' && isTransaction(call.f))
     return 'It returned false, although no other transaction was running. Throw every error that is not a conflict.';
   if (message.includes('not done within')) return adviceOnTimeout(session, call);
+  if (!isFile) return adviceOnRequest(session, call);
   const usual = adviceOnMissingData(session, message) ?? adviceOnRequest(session, call);
   return withStatusAdvice(usual, call.f, code);
 }

@@ -2,12 +2,14 @@ import type { Node } from '../../src/control/cluster.js';
 import { isUsageError } from '../../src/errors.js';
 import { DAMAGED_VALUE, MALFORMED } from '../../src/history/answered.js';
 import { READ_REPLICA } from '../../src/history/replicas.js';
-import { Failed, failureOf, opErrorOf } from '../../src/plugin/client-errors.js';
+import { BadFailure, Failed, failureOf, messageWithPlace, opErrorOf } from '../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../src/plugin/client.js';
 import { isLogTransaction, partialIn, withPartialResults } from '../../src/plugin/log-transactions.js';
 import type { FollowedCall } from '../../src/plugin/routing.js';
 import { EVENTUAL, isDelivery, isLevel, letsReadsLag } from '../../runner/registry/promises.js';
 import { started } from '../../runner/run/record/deadlines.js';
+import type { Identity } from './calling.js';
+import { describeError, redact } from './error-text.js';
 import { withoutPrefix } from './log-transactions.js';
 import { mistake, orTrustClient } from './mistake.js';
 import { resultOf } from './rules.js';
@@ -36,10 +38,11 @@ export class FileClient implements Client {
   constructor(
     private readonly session: ClientFileSession,
     private readonly home: Node,
+    private readonly identity?: Identity,
   ) {}
 
-  static async opened(session: ClientFileSession, home: Node, signal: AbortSignal): Promise<FileClient> {
-    const client = new FileClient(session, home);
+  static async opened(session: ClientFileSession, home: Node, signal: AbortSignal, identity?: Identity) {
+    const client = new FileClient(session, home, identity);
     await client.open(signal);
     return client;
   }
@@ -76,7 +79,8 @@ export class FileClient implements Client {
 
   #send(call: Call, node: Node, connection: Client, signal: AbortSignal): Promise<Outcome> {
     const { session } = this;
-    const followed = session.routing?.follow(node, session.storedKey(String(call.key ?? ''))) ?? UNFOLLOWED;
+    const followed =
+      session.routing?.follow(node, session.storedKey(String(call.key ?? '')) || undefined) ?? UNFOLLOWED;
     return started(() => followed.run(() => connection.invoke(call, signal))).then(
       (outcome) => this.#recorded(call, { outcome, node, routedTo: followed.end() }),
       (error: unknown) => {
@@ -91,7 +95,7 @@ export class FileClient implements Client {
     const hasPrefixes = isLogTransaction(this.session.formOf(f), call);
     const outcome = hasPrefixes ? withoutPrefix(attempt.outcome, this.session.storedKey('')) : attempt.outcome;
     if (outcome.type === 'ok') this.#nodeOf.set(f, attempt.node ?? this.home);
-    const redacted = outcome.type === 'ok' ? outcome : { ...outcome, error: this.session.redact(outcome.error) };
+    const redacted = outcome.type === 'ok' ? outcome : { ...outcome, error: redact(outcome.error) };
     const answerer = this.#answererOf(attempt);
     return answerer === undefined ? redacted : { ...redacted, node: answerer };
   }
@@ -99,7 +103,7 @@ export class FileClient implements Client {
   #unsent(node: Node | undefined, error: unknown): Outcome {
     if (isUsageError(error)) throw error;
     const code = node === undefined ? 'no-primary' : 'open-failed';
-    return { type: 'fail', error: { code, message: this.session.describe(error) } };
+    return { type: 'fail', error: { code, message: describeError(error) } };
   }
 
   #outcomeOfError(call: Call, error: unknown): Outcome {
@@ -109,11 +113,15 @@ export class FileClient implements Client {
     return withPartialResults(call.f, session.asStored(call), outcome, partialIn(error));
   }
 
-  #meaningOfError({ f }: Call, error: unknown): Outcome {
+  #meaningOfError(call: Call, error: unknown): Outcome {
     const { session } = this;
+    const { f } = call;
     if (isUsageError(error)) throw error;
     if (error instanceof Failed) return { type: 'fail', error: failureOf(f, session.formOf(f), error) };
-    return { type: 'info', error: { code: opErrorOf(error).code, message: session.describe(error) } };
+    if (error instanceof BadFailure)
+      return { type: 'info', error: { code: 'bad-outcome', message: messageWithPlace(error) } };
+    const type = session.file.adapter?.onlyReads(call, session.run) === true ? 'fail' : 'info';
+    return { type, error: { code: opErrorOf(error).code, message: describeError(error) } };
   }
 
   /** The node to record with an outcome. Undefined means the client's own, or an unknown one if its driver routes. */
@@ -144,28 +152,41 @@ export class FileClient implements Client {
 
   async #connectTo(node: Node, signal: AbortSignal): Promise<Client> {
     const { session } = this;
-    const connect = (): Promise<Client> => connectTo(session, node, signal);
+    const connect = (): Promise<Client> => connectTo(session, node, signal, this.identity);
     const connection = await (session.routing?.as(node, connect) ?? connect());
     this.#connections.set(node, connection);
     return connection;
   }
 }
 
-async function connectTo(session: ClientFileSession, node: Node, signal: AbortSignal): Promise<Client> {
-  const connection = await session.connect(node, signal);
+async function connectTo(
+  session: ClientFileSession,
+  node: Node,
+  signal: AbortSignal,
+  identity?: Identity,
+): Promise<Client> {
+  const connection = await session.connect(node, signal, identity);
   return {
     [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose](),
     invoke: (call, deadline) => {
       const form = session.formOf(call.f);
-      const args = argumentsOf(form, session.asStored(call));
+      const args = session.file.adapter === undefined ? argumentsOf(form, session.asStored(call)) : [call];
       const answering = session.call(call.f, connection, args, deadline);
       return answering.then((answer) => interpret(session, call, resultOf(form, call, session.isWrite(call), answer)));
     },
   };
 }
 
+function interpret(session: ClientFileSession, call: Call, returned: unknown): Outcome {
+  const form = session.formOf(call.f);
+  const result = session.file.adapter?.spelledOut(form, call, returned) ?? returned;
+  const outcome = converted(session, call, result);
+  if (form.refusal === undefined || outcome.type === 'info') return outcome;
+  return session.affirmations.weigh(call.f, returned, outcome, session.isOnTrial);
+}
+
 /** After the trial, a result of the wrong form is either the server's fault, or an error that the file let pass. */
-function interpret(session: ClientFileSession, call: Call, result: unknown): Outcome {
+function converted(session: ClientFileSession, call: Call, result: unknown): Outcome {
   const form = session.formOf(call.f);
   const toNumber = session.sizes === undefined ? numberOf : numberOfText;
   try {
@@ -177,7 +198,7 @@ function interpret(session: ClientFileSession, call: Call, result: unknown): Out
     if (form.result === 'identifier') throw error;
     // The trial has shown that the file passes on the longest text whole.
     if (error.code === DAMAGED_VALUE) return { type: 'info', error: { code: DAMAGED_VALUE, message: error.message } };
-    if (!session.file.isTrusted) throw mistake(error.message, orTrustClient(error.hint));
+    if (!session.file.isTrusted) throw mistake(error.message, orTrustClient(session.file, error.hint));
     return { type: 'info', error: { code: MALFORMED, message: error.message } };
   }
 }

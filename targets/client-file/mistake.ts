@@ -11,8 +11,9 @@ export function mistake(message: string, hint: string): FaultlineError {
 }
 
 /** Adds to the hint for a result that may as well be the server's fault. */
-export function orTrustClient(hint = ''): string {
-  return `${hint} If the file is right, add "export const trustClient = true" to get a verdict on the server.`.trim();
+export function orTrustClient({ adapter }: { readonly adapter?: unknown }, hint = ''): string {
+  const setting = adapter === undefined ? 'export const trustClient = true' : 'trustClient: true';
+  return `${hint} If the file is right, add "${setting}" to get a verdict on the server.`.trim();
 }
 
 export function invalidExport(name: string, value: unknown, row: { example: string; hint?: string }): FaultlineError {

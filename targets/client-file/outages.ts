@@ -3,8 +3,9 @@ import type { Node } from '../../src/control/cluster.js';
 import type { Run } from '../../src/plugin/system.js';
 import { closedConnections, OUTAGE_KINDS, type Outage } from '../outage/outage.js';
 import { openRelays, type RelayedOutage, type RelayPlace } from '../outage/relays.js';
+import type { UserClient } from './calling.js';
 import { FileClient } from './client.js';
-import type { ClientFile } from './exports.js';
+import { describeError } from './error-text.js';
 import { freshCopyOf } from './fresh-copy.js';
 import type { Program } from './program/program.js';
 import { ClientFileSession } from './session.js';
@@ -28,19 +29,19 @@ async function* relaysFor(real: ClientFileSession, node: Node, signal: AbortSign
   const open = async (isFresh: boolean) => behindRelays(isFresh ? await freshCopyOf(file) : file, real, node, signal);
   const giveUp = (error: unknown): undefined => {
     signal.throwIfAborted();
-    real.log(`the client could not be put behind relays: ${real.describe(error)}`);
+    real.log(`the client could not be put behind relays: ${describeError(error)}`);
   };
   await using first = await open(file.program !== undefined).catch(giveUp);
   if (first === undefined) return;
   yield first;
-  if (file.program !== undefined || (await first.report()).connections > 0) return;
+  if (file.program !== undefined || file.adapter !== undefined || (await first.report()).connections > 0) return;
   // A module may keep a pool for the first address that it has got.
   await using second = await open(true).catch(giveUp);
   if (second !== undefined) yield second;
 }
 
 /** Gives this copy of the client the addresses of relays. */
-export async function behindRelays(file: ClientFile, real: ClientFileSession, node: Node, signal: AbortSignal) {
+export async function behindRelays(file: UserClient, real: ClientFileSession, node: Node, signal: AbortSignal) {
   await using stack = new AsyncDisposableStack();
   const place = file.program?.launch.isInside === true ? await placeBeside(file.program, real, stack) : undefined;
   const relays = stack.use(await openRelays(real.run, place));
@@ -58,7 +59,7 @@ async function placeBeside(program: Program, real: ClientFileSession, stack: Asy
   stack.use(program.hold({ isOnTrial: false, clientPlace: real.clientPlace, log: () => undefined }));
   const { network } = await program.running();
   const giveUp = (error: unknown): false => {
-    real.log(`the client's connections could not be diverted: ${real.describe(error)}`);
+    real.log(`the client's connections could not be diverted: ${describeError(error)}`);
     return false;
   };
   return {
@@ -86,7 +87,7 @@ async function behindFirewall(real: ClientFileSession, node: Node, signal: Abort
 
 /** A session that follows the rules of the load, and sends every call to the node of its client. */
 async function sideSession(
-  file: ClientFile,
+  file: UserClient,
   real: ClientFileSession,
   run: Run,
   stack: AsyncDisposableStack,
@@ -94,6 +95,7 @@ async function sideSession(
 ): Promise<ClientFileSession> {
   const session = new ClientFileSession({ ...file, primary: undefined }, { ...run, log: () => undefined });
   session.isOnTrial = false;
+  session.affirmations = real.affirmations;
   stack.defer(async () => {
     for (const key of session.keys) real.keys.add(key);
     await session.end();

@@ -4,10 +4,11 @@
  */
 import { messageOf, type FaultlineError } from '../../src/errors.js';
 import { isTransaction } from '../../src/history/changes.js';
-import type { Call } from '../../src/plugin/client.js';
+import { messageWithPlace } from '../../src/plugin/client-errors.js';
+import type { Call, Outcome } from '../../src/plugin/client.js';
 import type { OperationForm } from '../../src/plugin/operation.js';
-import { mistake } from './mistake.js';
-import { throwIfError } from './values.js';
+import { mistake, show } from './mistake.js';
+import { throwIfError, TRUE_OR_FALSE, yesOrNo } from './values.js';
 import { isRejection, statusError, type Watch } from './watch.js';
 
 /** What a user's function returned. */
@@ -16,6 +17,9 @@ export interface Answer {
   /** The HTTP status that it got, which is below 500. It is 0 if there was none, or if the function handles it. */
   readonly status: number;
 }
+
+/** How many results may be in doubt before the client is refused. */
+const MAX_DOUBTS = 20;
 
 /**
  * Reads a function's result in the light of the HTTP status that it got. Returns null for missing data and false for a
@@ -50,6 +54,31 @@ export function doubtAboutFailure(watch: Watch, claim: unknown): Error | undefin
   if (!watch.hasUnansweredChange) return undefined;
   const error = new Error(`${messageOf(claim)}; the request got no response, so it may still take effect`);
   return Object.assign(error, { code: 'unanswered' });
+}
+
+/**
+ * A result such as 0 is a refusal only in contrast to a yes. A function that has other ways to report a success may
+ * mean one by it, and a change that is recorded as refused would accuse the server.
+ */
+export class Affirmations {
+  /** For each operation that has succeeded, whether it has said yes every time. */
+  readonly #saysYes = new Map<string, boolean>();
+  #doubts = 0;
+
+  /** Returns the outcome to record for a success or a refusal. Throws a usage error if too many are in doubt. */
+  weigh(f: string, result: unknown, outcome: Outcome, isOnTrial: boolean): Outcome {
+    const saysYes = this.#saysYes.get(f);
+    if (outcome.type === 'ok') this.#saysYes.set(f, saysYes !== false && yesOrNo(result) === true);
+    // The trial knows the right answer.
+    if (outcome.type === 'ok' || isOnTrial || result === false || saysYes === true) return outcome;
+    const message = `${f} returned ${show(result)}, which may or may not be a refusal`;
+    if (++this.#doubts < MAX_DOUBTS) return { type: 'info', error: { code: 'unclear-result', message } };
+    throw mistake(message, TRUE_OR_FALSE);
+  }
+}
+
+export function typo(f: string, error: unknown): FaultlineError {
+  return mistake(`${f}: ${messageWithPlace(error)}`, 'Look for a typo or a missing await.');
 }
 
 export function missingAwait(f: string): FaultlineError {

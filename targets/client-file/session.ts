@@ -1,46 +1,43 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { clientNodes, labelOf, type Cluster, type Endpoint, type Node } from '../../src/control/cluster.js';
 import { FaultlineError, isUsageError } from '../../src/errors.js';
 import { asRefusal, looksLikeFailure } from '../../src/history/answered.js';
 import { changesData } from '../../src/history/changes.js';
-import type { OpError } from '../../src/history/op.js';
 import { Failed, looksLikeTypo, messageWithPlace, opErrorOf } from '../../src/plugin/client-errors.js';
 import type { Call } from '../../src/plugin/client.js';
+import { partialIn } from '../../src/plugin/log-transactions.js';
 import { whyUnreachable } from '../../src/plugin/reach.js';
 import { Routing } from '../../src/plugin/routing.js';
 import type { Run } from '../../src/plugin/system.js';
 import type { OperationForm } from '../../src/plugin/operation.js';
 import type { Workload } from '../../src/plugin/workload.js';
-import { hide } from '../../src/secrets/hide.js';
-import { NS_PER_MS } from '../../src/time/clock.js';
 import { heeding } from '../../src/time/within.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { started } from '../../runner/run/record/deadlines.js';
-import { clip } from '../../runner/shared/text.js';
 import { LoadTrial } from '../load-trial.js';
 import { resolveHosts } from '../resolve-hosts.js';
 import { UnservedCalls } from '../second-opinion/unserved.js';
+import { outsiderAt, type Identity, type UserClient } from './calling.js';
 import { closerOf, isEmitter, membersOf, preventResending } from './drivers.js';
-import type { ClientFile } from './exports.js';
+import { describeError } from './error-text.js';
 import { withPrefix } from './log-transactions.js';
 import { callNamed } from '../../runner/shared/stalls/thread-watch.js';
 import type { Functions, UserFunction } from './members.js';
 import { mistake, show, USE_ADDRESS } from './mistake.js';
 import { clientPortOf, fileNode, isCopy, isLoopback, leadsTo, nodesMatching } from './nodes.js';
 import { withPauseStep } from './pause-step.js';
-import { doubtAboutFailure, missingAwait, type Answer } from './rules.js';
+import { PrimarySearch } from './primary.js';
+import { Affirmations, doubtAboutFailure, missingAwait, typo, type Answer } from './rules.js';
 import { Setups } from './setups.js';
 import { SIZED_WORKLOADS, ValueSizes } from './value-sizes.js';
 import { throwIfError, withKeys } from './values.js';
 import { isRejection, statusError, Watch } from './watch.js';
 
-const PRIMARY_INTERVAL_NS = 100 * NS_PER_MS;
-/** Runs work that all calls share. Its connections must not be closed when the call that began it is abandoned. */
-const outsideOfCalls = AsyncLocalStorage.snapshot();
 export const PRIMARY_MS = 2000;
 const CLOSE_MS = 500;
-const MAX_MESSAGE_LENGTH = 500;
 const MAX_LOGGED_ERRORS = 100;
+
+/** The functions that have returned at least once. Their later errors are not taken for typos. */
+const worked = new WeakSet<UserFunction>();
 
 export type Hook = 'setup' | 'create' | 'remove';
 
@@ -49,20 +46,16 @@ export interface Connection extends AsyncDisposable {
   readonly db: unknown;
   /** The error that the driver has emitted, if any. */
   error?: unknown;
+  /** Whether an error that nobody handles ends the run. In the load, an adapter listens for errors by itself. */
+  readonly isStrict?: boolean;
 }
 
-/** A search for the primary. */
-interface Lookup {
-  readonly node: Promise<Node>;
-  /** The result, once there is one. */
-  found?: Node;
-  expiresNs: number;
-}
-
-/** A client file during one run. All calls into the file go through it. */
+/** A client file, or the client of an adapter, during one run. All calls into it go through the session. */
 export class ClientFileSession {
   readonly workload: Workload;
+  /** The hooks, which a client file keeps together with its operations. */
   readonly functions: Functions;
+  readonly operations: Functions;
   /** The nodes that have clients. */
   readonly nodes: readonly Node[];
   readonly clientPlace: Cluster['clientPlace'];
@@ -74,6 +67,7 @@ export class ClientFileSession {
   readonly keys = new Set<string>();
   /** The keys for which the file's `create` has returned, without their prefix. */
   readonly created = new Set<string>();
+  affirmations = new Affirmations();
   readonly loadTrial: LoadTrial = new LoadTrial(this);
   readonly unserved = new UnservedCalls((call, home) => this.loadTrial.note(call, home));
   /** Until the trial has passed, calls are observed closely, and an error that looks like a typo is taken for one. */
@@ -85,37 +79,41 @@ export class ClientFileSession {
   readonly #heldProgram: AsyncDisposable | undefined;
   readonly #logged = new Set<string>();
   readonly #closed = new WeakSet<object>();
-  #usesAddress = false;
+  #usesAddress: boolean;
   /** Set until the file has talked to a node of a copy. */
   #mayMissCopy: boolean;
-  #primary: Lookup | undefined;
+  readonly #primary: PrimarySearch;
   /** Deadlines do not keep the process alive, so it would exit silently on a promise that never settles. */
   #keepAlive: NodeJS.Timeout | undefined;
   /** How many calls of `guarded` are in progress. They share the timer. */
   #guards = 0;
 
   constructor(
-    readonly file: ClientFile,
+    readonly file: UserClient,
     readonly run: Run,
     readonly setups = new Setups(),
   ) {
     const { cluster, system, workload } = run;
     this.workload = workloads[workload] as Workload;
     this.functions = file.workloads[workload] ?? {};
+    this.operations = file.adapter?.operations ?? this.functions;
     if (file.valueBytes !== undefined && SIZED_WORKLOADS.includes(workload))
       this.sizes = new ValueSizes(file.valueBytes, workload, run.seed);
     this.nodes = clientNodes(cluster);
     this.#port = clientPortOf(system);
+    this.#usesAddress = file.adapter !== undefined;
     this.#mayMissCopy = isCopy(cluster);
     this.#hosts = resolveHosts(cluster);
-    this.routing = cluster.nodes.length > 1 && file.program === undefined ? new Routing(run) : undefined;
+    const mayRoute = file.adapter?.routes ?? (cluster.nodes.length > 1 && file.program === undefined);
+    this.routing = mayRoute ? new Routing(run) : undefined;
+    this.#primary = new PrimarySearch(run.clock, () => this.#findPrimary());
     this.clientPlace = cluster.clientPlace;
     this.#heldProgram = file.program?.hold(this);
   }
 
   /** Whether the clients may pick their nodes. A program cannot be watched, but one that needs `primary` does not. */
   get routes(): boolean {
-    if (this.file.program === undefined) return this.routing?.isPossible === true;
+    if (this.file.program === undefined) return this.file.adapter?.routes ?? this.routing?.isPossible === true;
     return this.nodes.length > 1 && this.file.primary === undefined;
   }
 
@@ -136,7 +134,7 @@ export class ClientFileSession {
 
   /** Whether the client says that it has this operation. */
   has(f: string): boolean {
-    return f in this.functions;
+    return f in this.operations;
   }
 
   formOf(f: string): OperationForm {
@@ -149,11 +147,12 @@ export class ClientFileSession {
 
   /** The prefix keeps a run apart from earlier runs and from real data. */
   storedKey(key: string): string {
-    return `${this.run.id}-${key}`;
+    return this.file.adapter === undefined ? `${this.run.id}-${key}` : key;
   }
 
   /** The call with the keys and values that the file sees. The keys that it writes are noted for `remove`. */
   asStored(call: Call): Call {
+    if (this.file.adapter !== undefined) return call;
     const { keyless = false, isName = false, spansPartitions = false } = this.formOf(call.f);
     if (spansPartitions) return withPrefix(call, this.storedKey(''));
     const value = isName ? this.storedKey(String(call.value)) : call.value;
@@ -168,19 +167,6 @@ export class ClientFileSession {
     return withPauseStep(stored, call.pauseMs);
   }
 
-  /** Hides the passwords in an error and shortens it for the history. */
-  redact({ code, message }: OpError): OpError {
-    return message === undefined ? { code } : { code, message: clip(hide(message || code), MAX_MESSAGE_LENGTH) };
-  }
-
-  describe(error: unknown): string {
-    if (error instanceof AggregateError && error.errors.length > 0) return this.describe(error.errors[0]);
-    const isPlain = typeof error === 'object' && error !== null && !(error instanceof Error);
-    let source = error;
-    if (isPlain) source = 'message' in error ? error.message : show(error);
-    return this.redact(opErrorOf(source)).message ?? '';
-  }
-
   /** Runs work on behalf of the runner. Its errors name the file, and lose their passwords and their cause. */
   guarded<T>(work: () => Promise<T>): Promise<T> {
     if (this.#guards++ === 0) this.#keepAlive = setInterval(() => undefined, 60_000);
@@ -191,7 +177,7 @@ export class ClientFileSession {
       },
       (error: unknown) => {
         this.#endGuard();
-        const message = this.describe(error);
+        const message = describeError(error);
         throw isUsageError(error) ? mistake(`${this.file.path}: ${message}`, error.hint ?? '') : new Error(message);
       },
     );
@@ -199,27 +185,32 @@ export class ClientFileSession {
 
   /** Calls an operation or hook on a connection. */
   async call(f: string, connection: Connection, args: readonly unknown[], signal: AbortSignal): Promise<Answer> {
-    const perform = this.functions[f];
-    if (perform === undefined) throw mistake(`the workload ${this.run.workload} calls ${f}`, `Export ${f}.`);
+    const perform = this.operations[f];
+    if (perform === undefined) throw mistake(`the workload ${this.run.workload} calls ${f}`, `Add ${f} to the client.`);
     signal.throwIfAborted();
-    const watch = this.#watch();
+    const watch = this.#watch(connection.isStrict);
     const work = (): unknown => perform(connection.db, ...args, signal);
     let result: unknown;
     if (this.isOnTrial) {
       result = await this.#callOnTrial(f, watch, work, signal);
     } else {
       try {
-        result = await watch.runUntil(signal, () => callNamed(f, work));
+        const named = (): unknown => callNamed(f, work);
+        // An adapter ends an overdue call by itself, and the runner notices if it does not.
+        result = await (this.file.adapter === undefined ? watch.runUntil(signal, named) : watch.run(named));
       } catch (error) {
-        throw error === signal.reason ? error : this.#meaningOfError(f, error, watch);
+        if (looksLikeTypo(error) && !worked.has(perform)) throw typo(f, error);
+        throw signal.aborted && !(error instanceof Failed) ? signal.reason : this.#meaningOfError(f, error, watch);
       }
     }
+    worked.add(perform);
     this.#requireAddress(f, watch.peers);
     // The function may have caught the error.
     throwIfError(connection.error);
-    watch.throwIfInDoubt();
-    const isHandled = this.file.handledStatuses[f]?.includes(watch.status) === true;
-    return { result, status: isHandled ? 0 : watch.status };
+    const { adapter, handledStatuses } = this.file;
+    const status = watch.certainStatus(adapter !== undefined);
+    const isHandled = adapter?.handles(f, this.formOf(f), status, result) ?? handledStatuses[f]?.includes(status);
+    return { result, status: isHandled === true ? 0 : status };
   }
 
   async callHook(f: Hook, connection: Connection, args: readonly unknown[], signal: AbortSignal) {
@@ -229,7 +220,7 @@ export class ClientFileSession {
   }
 
   /** Rejects if the node cannot be reached, which proves that an operation had no effect. */
-  async connect(node: Node, signal: AbortSignal): Promise<Connection> {
+  async connect(node: Node, signal: AbortSignal, identity?: Identity): Promise<Connection> {
     const { connect } = this.functions;
     const address = fileNode(node, this.#port, this.run.systemOptions, () => (this.#usesAddress = true), this.nodes);
     if (connect === undefined) {
@@ -237,9 +228,12 @@ export class ClientFileSession {
       if (why !== undefined) throw new Error(why);
       return { db: address, [Symbol.asyncDispose]: () => this.#close(address) };
     }
-    const watch = this.#watch();
+    const isStrict = this.file.adapter !== undefined && identity !== undefined;
+    const watch = this.#watch(isStrict);
     using _peers = this.#mayMissCopy && this.isOnTrial ? watch.notePeers() : undefined;
-    const opening = watch.run(() => this.#enter('connect', () => connect(address, signal)));
+    const who = identity ?? outsiderAt(this.nodes.indexOf(node), this.run);
+    const args = this.file.adapter === undefined ? [address] : [{ ...who, node }, this.run];
+    const opening = watch.run(() => this.#enter('connect', () => connect(...args, signal)));
     try {
       const db = await heeding(signal, opening);
       if (db === undefined || db === null)
@@ -248,7 +242,7 @@ export class ClientFileSession {
       this.#requireAddress('connect', watch.peers.filter(isLoopback));
       if (this.#closed.has(db))
         throw mistake('connect returned a connection that was already closed', 'Open a new one in each call.');
-      const connection: Connection = { db, [Symbol.asyncDispose]: () => this.#close(db) };
+      const connection: Connection = { db, isStrict, [Symbol.asyncDispose]: () => this.#close(db) };
       for (const driver of [db, ...membersOf(db)]) preventResending(driver);
       // A pool may be shared by all clients.
       if (isEmitter(db)) db.setMaxListeners(0).on('error', (error: unknown) => (connection.error = error));
@@ -266,13 +260,11 @@ export class ClientFileSession {
 
   /** What `writerFor` would return, if that is known without waiting. */
   knownWriterFor(home: Node): Node | undefined {
-    return this.file.primary === undefined ? home : this.#currentLookup()?.found;
+    return this.file.primary === undefined ? home : this.#primary.known;
   }
 
-  /** All clients share one lookup, so that the file is asked at most 10 times a second. */
   primary(signal: AbortSignal): Promise<Node> {
-    this.#primary = this.#currentLookup() ?? this.#lookUp();
-    return heeding(signal, this.#primary.node);
+    return heeding(signal, this.#primary.result());
   }
 
   /** Rejects unless the file's `ready`, if any, is satisfied. */
@@ -295,26 +287,15 @@ export class ClientFileSession {
       this.#enter(f, work).catch((error: unknown) => {
         throw this.#meaningOfError(f, error, watch);
       });
-    const { result, isEarly } = await watch.runStrictly(
+    const { result, isEarly, isUnawaited } = await watch.runStrictly(
       this.file.path,
       entered,
       signal,
       mayNotWait === 'if-unanswered',
     );
-    if (!isEarly || mayNotWait === true) return result;
+    // An adapter may ask several nodes, and wait only for the first answer.
+    if (!(this.file.adapter === undefined ? isEarly : isUnawaited) || mayNotWait === true) return result;
     throw missingAwait(f);
-  }
-
-  #currentLookup(): Lookup | undefined {
-    return this.run.clock.now() < (this.#primary?.expiresNs ?? 0) ? this.#primary : undefined;
-  }
-
-  #lookUp(): Lookup {
-    const node = outsideOfCalls(() => this.#findPrimary())
-      .then((found) => (lookup.found = found))
-      .finally(() => (lookup.expiresNs = this.run.clock.now() + PRIMARY_INTERVAL_NS));
-    const lookup: Lookup = { node, expiresNs: Infinity };
-    return lookup;
   }
 
   async #findPrimary(): Promise<Node> {
@@ -342,13 +323,14 @@ export class ClientFileSession {
       return await callNamed(f, work);
     } catch (error) {
       if (!this.isOnTrial) throw error;
-      if (looksLikeTypo(error))
-        throw mistake(`${f}: ${messageWithPlace(error)}`, 'Look for a typo or a missing await.');
+      if (looksLikeTypo(error)) throw typo(f, error);
       throw error instanceof TypeError && error.cause === undefined ? new Error(messageWithPlace(error)) : error;
     }
   }
 
-  #meaningOfError(f: string, error: unknown, watch: Watch): unknown {
+  #meaningOfError(f: string, thrown: unknown, watch: Watch): unknown {
+    const isDefinite = !(thrown instanceof Failed || isUsageError(thrown)) && this.file.adapter?.isDefinite(thrown);
+    const error = isDefinite ? Object.assign(new Failed(opErrorOf(thrown)), { partial: partialIn(thrown) }) : thrown;
     const doubt = error instanceof Failed ? doubtAboutFailure(watch, error) : undefined;
     return doubt ?? this.#withStatus(f, error, watch.status);
   }
@@ -360,7 +342,7 @@ export class ClientFileSession {
   #withStatus(f: string, error: unknown, status: number): unknown {
     if (!isRejection(this.formOf(f), status) || isUsageError(error)) return error;
     if (error instanceof Failed) return looksLikeFailure(error.error) ? error : new Failed(asRefusal(f, error.error));
-    const message = this.describe(error);
+    const message = describeError(error);
     return looksLikeFailure({ code: opErrorOf(error).code, message }) ? error : statusError(status, new Error(message));
   }
 
@@ -387,12 +369,12 @@ export class ClientFileSession {
     await heeding(signal, closing).catch((error: unknown) => this.#log('close failed', error));
   }
 
-  #watch(): Watch {
-    return new Watch((error) => this.#log('unhandled error', error));
+  #watch(isStrict = false): Watch {
+    return new Watch(isStrict ? undefined : (error) => this.#log('unhandled error', error));
   }
 
   #log(what: string, error: unknown): void {
-    const line = `${this.file.path}: ${what}: ${this.describe(error)}`;
+    const line = `${this.file.path}: ${what}: ${describeError(error)}`;
     if (this.#logged.has(line) || this.#logged.size >= MAX_LOGGED_ERRORS) return;
     this.#logged.add(line);
     this.run.log(line);

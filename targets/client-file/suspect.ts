@@ -16,8 +16,8 @@ export function suspectOf(session: ClientFileSession): Suspect {
     succeedsAfresh(calls, limitMs) {
       // This notes their keys for removal, in case the old copy has never got as far as sending them.
       for (const { call } of calls) session.asStored(call);
-      if (file.program === undefined) return succeedsInThread(run, file.path, calls, limitMs);
-      return succeedsInProcess(session, calls, limitMs);
+      if (file.program !== undefined) return succeedsInProcess(session, calls, limitMs);
+      return succeedsInThread(run, file.adapter === undefined ? file.path : undefined, calls, limitMs);
     },
   };
 }

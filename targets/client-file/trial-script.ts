@@ -1,9 +1,11 @@
 /** The calls with which a user's client is tried before the load, and what counts as their right results. */
 import { isDeepStrictEqual } from 'node:util';
+import { hasSteps } from '../../src/history/changes.js';
 import type { Call } from '../../src/plugin/client.js';
 import type { OperationForm } from '../../src/plugin/operation.js';
 import type { TrialStep, Workload } from '../../src/plugin/workload.js';
 import { heeding } from '../../src/time/within.js';
+import { isBuiltInWorkload } from '../../runner/registry/built-ins.js';
 
 /** What a trial knows about the operations of a client file or an adapter. */
 export interface Operations {
@@ -18,6 +20,12 @@ export function scriptOf(workload: Workload, operations: Operations): readonly T
   const trial = workload.trial?.filter(({ needs = [] }) => needs.every((f) => operations.has(f))) ?? [];
   const end = trial.findIndex(({ f }) => !operations.has(f));
   return end < 0 ? trial : trial.slice(0, end);
+}
+
+/** Whether the load makes up ever new keys, so that a client which knows only those can be tried on another one. */
+export function hasPlainKeys({ name, fixedKeys, trial = [] }: Workload, operations: Operations): boolean {
+  if (!isBuiltInWorkload(name) || fixedKeys !== undefined) return false;
+  return trial.every((step) => operations.formOf(step.f).keyless !== true && !hasSteps(step));
 }
 
 export function isRight(operations: Operations, { f, expected }: TrialStep, value: unknown): boolean {
@@ -38,14 +46,22 @@ export function isEmpty(value: unknown): boolean {
 }
 
 /**
- * Waits for work until the limit. As in the load, its signal never aborts once it is done, because a client may have
- * left the signal to a connection that it keeps.
+ * Passes a limit on to work. As in the load, its signal never aborts once it is done, because a client may have left
+ * the signal to a connection that it keeps.
  */
-export async function untilLimit<T>(limit: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+export async function whileRunning<T>(limit: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const deadline = new AbortController();
+  const abort = (): void => deadline.abort(limit.reason);
+  if (limit.aborted) abort();
+  limit.addEventListener('abort', abort);
   try {
-    return await heeding(limit, work(deadline.signal));
+    return await work(deadline.signal);
   } finally {
-    if (limit.aborted) deadline.abort(limit.reason);
+    limit.removeEventListener('abort', abort);
   }
+}
+
+/** The same, but rejects at the limit even if the work ignores its signal. */
+export function untilLimit<T>(limit: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  return whileRunning(limit, (signal) => heeding(limit, work(signal)));
 }

@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { labelOf, type Node } from '../../src/control/cluster.js';
 import { hasDisposableData } from '../../src/control/ownership.js';
 import { FaultlineError, isUsageError } from '../../src/errors.js';
-import { FOLLOWED_PARTITION } from '../../src/history/log/followers.js';
 import { isReadStep, stepsOf } from '../../src/history/changes.js';
 import { isQueryStep, rangeStepsOf } from '../../src/history/ranges.js';
 import { opErrorOf } from '../../src/plugin/client-errors.js';
@@ -17,18 +16,19 @@ import { stretched, unstretched } from '../../src/time/timeout-factor.js';
 import { canPromise } from '../../runner/registry/built-ins.js';
 import { EVENTUAL, isLevel, STRICT } from '../../runner/registry/promises.js';
 import { checkDurability } from '../durability.js';
-import type { ClientsAt } from '../load-trial.js';
 import { refuseHiddenErrors } from '../outage/hidden-errors.js';
 import type { RelayedOutage } from '../outage/relays.js';
 import { firstStartMs, waitFor } from '../recognize/complete.js';
 import { adviceOn, HINTS, withStatusAdvice } from './advice.js';
+import { newKey } from './calling.js';
 import { FileClient } from './client.js';
+import { describeError } from './error-text.js';
 import { freshCopyOf } from './fresh-copy.js';
 import { mistake, orTrustClient, show, USE_ADDRESS } from './mistake.js';
 import { isCopy } from './nodes.js';
 import { behindRelays, outagesOf } from './outages.js';
 import type { ClientFileSession, Hook } from './session.js';
-import { isEmpty, isRight, preparationOf, scriptOf } from './trial-script.js';
+import { hasPlainKeys, isEmpty, isRight, preparationOf, scriptOf, whileRunning } from './trial-script.js';
 import type { ValueSizes } from './value-sizes.js';
 import { argumentsOf } from './values.js';
 
@@ -37,93 +37,13 @@ export const SETUP_MS = 60_000;
 const RETRY_MS = 250;
 const POLL_MS = 25;
 /** The code of a setback in which a call has succeeded with the wrong result. */
-const WRONG_ANSWER = 'wrong-answer';
+export const WRONG_ANSWER = 'wrong-answer';
 /** How often the script is repeated after a wrong answer, and how long its reads may lag behind then. */
 const REPEATS = 5;
 const REPEAT_LAG_MS = 200;
-/** Each attempt with the largest values may store megabytes, and the system has just worked, so there are few. */
-const LARGEST_VALUES_MS = 3000;
 const LOWER_SIZE =
   'Lower valueBytes to what the system accepts. A cas has two such values in one request. If the system should ' +
   "accept this size, look for a bug in the node's log.";
-
-/**
- * Prepares a run: waits for `ready`, calls `setup`, and tries each operation at each node. A cluster that is still
- * starting gets time. Throws a usage error that says what to change.
- */
-export async function prepare(session: ClientFileSession, signal: AbortSignal): Promise<void> {
-  const trial = await setUp(session, signal);
-  await using relayed = await trial.relayProgram();
-  if (relayed !== undefined) await trial.requireAddress(relayed);
-  try {
-    await tryOperations(trial, session);
-  } catch (error) {
-    if (!(error instanceof FaultlineError) || error.code !== WRONG_ANSWER) throw error;
-    const blamesServer = session.file.isTrusted || (await trial.passesAtTimes());
-    if (!blamesServer) throw error;
-    session.wrongAnswer = session.describe(error);
-    await trial.retry((attempt) => trial.resetKeyless(attempt));
-  }
-  await trial.refuseHiddenErrors(relayed);
-  for (const key of fixedKeysOf(session)) await trial.retry(() => trial.create(key));
-  await trial.checkDurability();
-  session.isOnTrial = false;
-}
-
-/** Makes the checks for which the trial had no script. Throws a usage error that says what to change. */
-export async function examine(session: ClientFileSession, signal: AbortSignal): Promise<void> {
-  const clients: ClientsAt = {
-    async *outagesAt(home) {
-      yield* outagesOf(session, await session.writerFor(home, signal).catch(() => home), signal);
-    },
-    open: (home, limit) => FileClient.opened(session, home, limit),
-  };
-  await session.loadTrial.finish(clients, signal);
-}
-
-/** The keys of the workload, and the partition of its followers if the run has any. */
-function fixedKeysOf({ workload, run }: ClientFileSession): readonly string[] {
-  const { fixedKeys = [], operations } = workload;
-  const trims = 'trim' in operations && run.system.client.operations?.includes('trim') === true;
-  return trims && hasDisposableData(run.cluster) ? [...fixedKeys, FOLLOWED_PARTITION] : fixedKeys;
-}
-
-async function tryOperations(trial: ClientFileTrial, session: ClientFileSession): Promise<void> {
-  const { nodes, sizes } = session;
-  await trial.retry(() => trial.examine());
-  let key = '';
-  for (const node of nodes) key = await trial.retry((attempt) => trial.runScript(node, attempt));
-  for (const node of nodes.slice(0, -1)) await trial.retry(() => trial.readElsewhere(node, key));
-  if (sizes !== undefined) await trial.retry(() => trial.tryLargestValues(sizes), 'the trial', LARGEST_VALUES_MS);
-  await trial.retry(() => trial.refusePartialCommits());
-  if (session.functions['remove'] !== undefined && session.keys.size > 0) await trial.retry(() => trial.remove(key));
-}
-
-/** Resolves once the operations have worked at any node. Whether they are sound is left to `prepare`. */
-export async function tryOut(session: ClientFileSession, signal: AbortSignal): Promise<void> {
-  const trial = await setUp(session, signal);
-  const { nodes } = session;
-  await trial.retry((attempt) => trial.runScript(nodes[attempt % nodes.length] as Node, attempt));
-}
-
-async function setUp(session: ClientFileSession, signal: AbortSignal): Promise<ClientFileTrial> {
-  const trial = new ClientFileTrial(session, signal);
-  await session.begin(signal);
-  await trial.retry(() => trial.ready(), 'ready to return');
-  if (session.functions['setup'] !== undefined)
-    await session.setups.once(session, () => trial.retry((attempt) => trial.setup(attempt), 'setup'));
-  return trial;
-}
-
-/** Makes one change and one read at every node. Their results are left to the checkers. */
-export async function probe(session: ClientFileSession, signal: AbortSignal): Promise<void> {
-  const trial = new ClientFileTrial(session, signal);
-  // A database with a single writer, such as SQLite, aborts transactions that overlap, even on different keys.
-  if (canPromise(session.workload.name, STRICT)) for (const node of session.nodes) await trial.probe(node);
-  else await Promise.all(session.nodes.map((node) => trial.probe(node)));
-}
-
-let keyCount = 0;
 
 /** A failure that may pass with time. */
 function setback(message: string, hint = '', code = 'not-ready'): FaultlineError {
@@ -138,9 +58,12 @@ function lasting({ code, message, hint = '' }: FaultlineError): FaultlineError {
   return new FaultlineError(code, message, { kind: 'usage', hint });
 }
 
-class ClientFileTrial {
+/** The steps of the trial before the load. */
+export class ClientFileTrial {
   readonly #script: readonly TrialStep[];
   readonly #limitMs: number;
+  /** The node for the checks that need only one. */
+  #home: Node;
   /** How long a read may lag behind. */
   #lagMs: number;
   /** The node at which the script has last got a wrong answer. */
@@ -157,7 +80,9 @@ class ClientFileTrial {
     private readonly session: ClientFileSession,
     private readonly signal: AbortSignal,
   ) {
-    this.#script = scriptOf(session.workload, session);
+    const knowsKeys = session.file.adapter === undefined || hasPlainKeys(session.workload, session);
+    this.#script = knowsKeys ? scriptOf(session.workload, session) : [];
+    this.#home = session.nodes[0] as Node;
     const { system, promise, livenessBoundMs = 0 } = session.run;
     this.#limitMs = Math.max(recoveryLimitMs(system), promise === EVENTUAL ? unstretched(livenessBoundMs) : 0);
     this.#lagMs = this.#limitMs;
@@ -273,7 +198,7 @@ class ClientFileTrial {
     await workload.examine?.({
       run,
       has: (f) => this.session.has(f),
-      newKey: () => `trial${keyCount++}`,
+      newKey: () => newKey(this.session.file),
       withClient: (work) => this.#withClient(node, (client) => work(timed(client))),
       until: (isDone, limitMs) => this.#until(isDone, limitMs),
       setback,
@@ -288,13 +213,19 @@ class ClientFileTrial {
     );
   }
 
+  /** Takes the nodes in turn, until the script has passed at one. */
+  async runScriptAnywhere(): Promise<void> {
+    const { nodes } = this.session;
+    await this.retry((attempt) => this.runScript((this.#home = nodes[attempt % nodes.length] as Node), attempt));
+  }
+
   /** Returns the key that it used. */
   async runScript(node: Node, attempt: number): Promise<string> {
     const { workload } = this.session;
     if (attempt > 0 && this.#hasSucceeded && canPromise(workload.name, STRICT))
       this.#settleMs = Math.min(2 * this.#settleMs + RETRY_MS, this.#limitMs / 4);
     if (attempt > 0) await this.resetKeyless(this.session.nodes.indexOf(node));
-    const key = `trial${keyCount++}`;
+    const key = newKey(this.session.file);
     await this.#withClient(node, async (client) => {
       for (const step of this.#script) {
         if (step.byRival === true) await this.#withClient(node, (rival) => this.#expect(rival, node, key, step));
@@ -335,7 +266,7 @@ class ClientFileTrial {
     const node = session.nodes[0] as Node;
     const steps = sizes.trial.filter(({ needs = [] }) => needs.every((f) => session.has(f)));
     const read = steps.at(-1) as TrialStep;
-    const key = `trial${keyCount++}`;
+    const key = newKey(this.session.file);
     try {
       await this.#withClient(node, async (client) => {
         for (const step of steps) await this.#expect(client, node, key, step);
@@ -370,10 +301,10 @@ class ClientFileTrial {
     if (step === undefined) return;
     try {
       await using client = await relayed.open(this.#within(CALL_MS));
-      await this.#perform(client, session.nodes[0] as Node, `trial${keyCount++}`, step);
+      await this.#perform(client, session.nodes[0] as Node, newKey(this.session.file), step);
     } catch (error) {
       this.signal.throwIfAborted();
-      return session.log(`the program could not be tried through a relay: ${session.describe(error)}`);
+      return session.log(`the program could not be tried through a relay: ${describeError(error)}`);
     }
     if ((await relayed.report()).connections === 0)
       throw mistake(`${step.f} ignores the address of the node`, USE_ADDRESS);
@@ -392,7 +323,7 @@ class ClientFileTrial {
       script: this.#script,
       tried: session.loadTrial.tried,
       outages: () => outagesOf(session, node, signal, relayed),
-      newKey: () => reset().then(() => `trial${keyCount++}`),
+      newKey: () => reset().then(() => newKey(this.session.file)),
       withClient: (work) => this.#withClient(node, work),
       perform: async (client, key, step) => {
         await this.#prepareFor(client, node, key, step);
@@ -404,19 +335,18 @@ class ClientFileTrial {
 
   async checkDurability(): Promise<void> {
     const { session, signal } = this;
-    const { run, file, nodes } = session;
+    const { run, file } = session;
     // The word of an adapter holds for any client.
     if (file.durable === undefined && run.system.durable !== undefined) return;
     const canWrite = session.wrongAnswer === undefined && this.#script.some((step) => session.isWrite(step));
     if (!canWrite) return session.loadTrial.watchFiles(file.durable, signal);
-    const write = async (): Promise<string[]> => [session.storedKey(await this.runScript(nodes[0] as Node, 0))];
+    const write = async (): Promise<string[]> => [session.storedKey(await this.runScript(this.#home, 0))];
     await checkDurability({ run, signal, durable: file.durable, write });
   }
 
   /** One node is enough, because the client's code is the same for all. It must take writes. */
   #outageNode(): Promise<Node> {
-    const home = this.session.nodes[0] as Node;
-    return this.session.writerFor(home, this.signal).catch(() => home);
+    return this.session.writerFor(this.#home, this.signal).catch(() => this.#home);
   }
 
   /**
@@ -433,7 +363,7 @@ class ClientFileTrial {
     const node = this.#writer;
     if (!isAtomic || change === undefined || read === undefined || node === undefined) return;
     const { f, value } = change;
-    const key = `trial${keyCount++}`;
+    const key = newKey(this.session.file);
     const stored = session.asStored({ f, key, value });
     const steps = stored.value as readonly unknown[];
     const breakOff = (): never => {
@@ -463,7 +393,8 @@ class ClientFileTrial {
     const steps = [true, false].map((isWrite) => this.#script.find((step) => this.session.isWrite(step) === isWrite));
     // Some clients refuse to add an element twice, so each probe gets a new key.
     // Creating a queue or a partition is slow, so those are reused.
-    const key = this.session.workload.fixedKeys === undefined ? `probe${keyCount++}` : `probe-${node.name}`;
+    const key =
+      this.session.workload.fixedKeys === undefined ? newKey(this.session.file, 'probe') : `probe-${node.name}`;
     await this.#withClient(node, async (client) => {
       for (const step of steps.filter((each) => each !== undefined)) {
         await this.#prepareFor(client, node, key, step);
@@ -475,9 +406,9 @@ class ClientFileTrial {
   async #withClient<T>(node: Node, work: (client: Client) => Promise<T>): Promise<T> {
     const client = new FileClient(this.session, node);
     try {
-      await client
-        .open(this.#within(CALL_MS))
-        .catch(this.#failure(`cannot connect to ${labelOf(node)}`, HINTS['open-failed']));
+      await whileRunning(this.#within(CALL_MS), (signal) => client.open(signal)).catch(
+        this.#failure(`cannot connect to ${labelOf(node)}`, HINTS['open-failed']),
+      );
       return await work(client);
     } finally {
       await client[Symbol.asyncDispose]();
@@ -491,9 +422,9 @@ class ClientFileTrial {
     const value = await this.#poll(client, node, key, step);
     if (isRight(this.session, step, value)) return;
     this.#wrongAt = this.#script.includes(step) ? node : undefined;
-    const shown = showResult(value);
+    const shown = showResult(value, this.session.file.adapter !== undefined);
     const message = `${f} at ${labelOf(node)} returned ${shown} instead of ${show(expected?.[0])} ${when}`;
-    throw setback(message, this.session.file.isTrusted ? hint : orTrustClient(hint), WRONG_ANSWER);
+    throw setback(message, this.session.file.isTrusted ? hint : orTrustClient(this.session.file, hint), WRONG_ANSWER);
   }
 
   /** Repeats a read until it is right or time is up. Whether it may lag behind is for the checkers to decide. */
@@ -530,7 +461,7 @@ class ClientFileTrial {
     const mayRefuse = this.session.formOf(f).refusal !== undefined;
     await this.create(key);
     const limitMs = Math.max(CALL_MS, unstretched(this.session.run.callTimeoutMs ?? 0));
-    const outcome = await client.invoke(call, this.#within(limitMs));
+    const outcome = await whileRunning(this.#within(limitMs), (signal) => client.invoke(call, signal));
     const node = this.session.nodes.find(({ name }) => name === outcome.node) ?? home;
     if (outcome.type === 'ok') {
       this.#hasSucceeded = true;
@@ -553,7 +484,7 @@ class ClientFileTrial {
   #failure(what: string, hint?: string): (error: unknown) => never {
     return (error) => {
       const { session } = this;
-      throw isUsageError(error) ? error : this.#setbackAt(session.nodes, `${what}: ${session.describe(error)}`, hint);
+      throw isUsageError(error) ? error : this.#setbackAt(session.nodes, `${what}: ${describeError(error)}`, hint);
     };
   }
 
@@ -574,7 +505,8 @@ function writesIn(call: TrialStep): number {
   return (writes ?? rangeStepsOf(call)?.filter((step) => !isQueryStep(step)) ?? []).length;
 }
 
-function showResult(value: unknown): string {
+/** `nothing` is the answer that a result of nothing stands for. */
+function showResult(value: unknown, nothing: boolean): string {
   if (value === null) return 'nothing';
-  return value === false ? 'false or nothing' : show(value);
+  return value === nothing ? `${nothing} or nothing` : show(value);
 }

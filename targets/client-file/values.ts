@@ -24,6 +24,8 @@ const LIST_PUNCTUATION = /[\s,;[\]{}]+/;
 /** Where drivers report whether a conditional update was applied. */
 const APPLIED = ['rowCount', 'affectedRows', 'matchedCount', 'changes', 'count', 'succeeded', 'ok'];
 
+export const TRUE_OR_FALSE = 'Return true if it took effect, and false if it was refused.';
+
 const ABORTED: Outcome = { type: 'fail', error: { code: 'aborted' } };
 
 /** Whether an operation's result is converted to a number or a list. */
@@ -216,14 +218,20 @@ function adviceFor(result: unknown): string {
     : 'Decode the stored number, return null for a missing key, and throw if the server reports an error.';
 }
 
-/** Whether a result says yes or no. Throws a usage error if it says neither. */
-export function wasApplied(f: string, result: unknown): boolean {
+/** Throws a usage error if the result says neither yes nor no. */
+function wasApplied(f: string, result: unknown): boolean {
+  const answer = yesOrNo(result);
+  if (answer !== undefined) return answer;
+  throw mistake(`${f} returned ${show(result)}`, TRUE_OR_FALSE);
+}
+
+/** Whether a result says yes or no. Undefined if it says neither. */
+export function yesOrNo(result: unknown): boolean | undefined {
   const first: unknown = Array.isArray(result) && !('count' in result) ? result[0] : result;
   const fields = Object(first) as Readonly<Record<string, unknown>>;
   const text = textOf(APPLIED.map((field) => fields[field]).find((field) => field !== undefined) ?? first);
   if (isNothing(text) || text === '0') return false;
-  if (/^(true|1|ok)$/i.test(text ?? '')) return true;
-  throw mistake(`${f} returned ${show(result)}`, 'Return true if it took effect, and false if it was refused.');
+  return /^(true|1|ok)$/i.test(text ?? '') ? true : undefined;
 }
 
 /** Throws the error that a function returned instead of throwing it. */

@@ -75,21 +75,23 @@ export class Watch {
     return this.exchanges.at(-1)?.status ?? 0;
   }
 
-  /** Throws if a request may or may not have taken effect, whatever the function made of it. */
-  throwIfInDoubt(): void {
-    for (const exchange of this.exchanges) throwIfInDoubt(exchange);
+  /**
+   * The status on which the result rests. Throws if a request may or may not have taken effect, whatever the function
+   * made of it. Only one request counts if the function may try one node after another, or ask several at once.
+   */
+  certainStatus(triesSeveral: boolean): number {
+    const counted = triesSeveral ? [this.#decisive ?? []].flat() : this.exchanges;
+    for (const exchange of counted) throwIfInDoubt(exchange);
+    return counted.at(-1)?.status ?? 0;
   }
 
-  /** The same for a function that may wait only for the first of several answers, as with `Promise.any`. */
+  /** Throws likewise for a function that may wait only for the first of several answers, as with `Promise.any`. */
   throwIfEndedInDoubt(): void {
     const ended = this.exchanges.filter(hasEnded);
     for (const exchange of ended.length > 0 ? ended : this.exchanges) throwIfInDoubt(exchange);
   }
 
-  /**
-   * The request on which the result rests, for a function that may try one node after another, or ask several at once.
-   */
-  get decisive(): Exchange | undefined {
+  get #decisive(): Exchange | undefined {
     const { exchanges } = this;
     const hasOverlap = exchanges.some(({ overlaps }) => overlaps);
     const success = hasOverlap ? exchanges.find(({ status = Infinity }) => status < 300) : undefined;
@@ -158,7 +160,7 @@ function hasEnded({ status, hasFailed }: Exchange): boolean {
 }
 
 /** Throws if the request may or may not have taken effect. */
-export function throwIfInDoubt({ status }: Exchange): void {
+function throwIfInDoubt({ status }: Exchange): void {
   if (status === undefined) throw new Error('an HTTP request got no complete response');
   if (status >= 500 || status === 408) throw statusError(status);
 }

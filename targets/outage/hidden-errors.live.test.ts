@@ -5,8 +5,7 @@ import { describe, it, type TestContext } from 'vitest';
 import { defineClient, failed, messageOf, within, type Endpoint } from '../../src/internal.js';
 import { testRun } from '../../src/plugin/testing/run.js';
 import { registerWorkload } from '../../workloads/register/index.js';
-import { AdapterSession } from '../adapter/session.js';
-import { tryAdapter } from '../adapter/trial.js';
+import { withUsersRules } from '../client-file/adapter.js';
 import { readExports } from '../client-file/exports.js';
 import type { FileNode } from '../client-file/nodes.js';
 import { systemOf } from '../client-file/system.js';
@@ -94,8 +93,9 @@ async function asAdapter(functions: Functions, test: TestContext): Promise<strin
     },
   });
   const { run, lines } = await runOn(test, { client });
-  test.onTestFinished(() => client.teardown?.(run));
-  await tryAdapter(new AdapterSession(run), client, within(60_000));
+  const ruled = withUsersRules(run.system).client;
+  test.onTestFinished(() => ruled.teardown?.(run));
+  await ruled.setup?.(run, within(60_000));
   return lines.join('\n');
 }
 

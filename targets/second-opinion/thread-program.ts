@@ -9,7 +9,7 @@ import { systems, workloads } from '../../runner/registry/built-ins.js';
 import { traitsOfCluster } from '../../runner/registry/cluster-facts.js';
 import { usePlugins } from '../../runner/registry/registered.js';
 import { admitClients } from '../../runner/shared/breach.js';
-import { withUsersRules } from '../adapter/system.js';
+import { withUsersRules } from '../client-file/adapter.js';
 import { loadClientFile } from '../client-file/load.js';
 import { openerOf, unanswered } from './stuck-client.js';
 import type { NodeData, ThreadTask } from './thread.js';

@@ -48,6 +48,7 @@ export default defineSystem({
     const { host, port } = node.listen('client');
     return [process.execPath, SERVER, host, String(port), cluster.nodes[0].dataDir];
   },
+  trustClient: true,
   primaries: () => [leader],
   compact: refuseIfBroken,
   transfer(_, to) {

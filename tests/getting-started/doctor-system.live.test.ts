@@ -44,6 +44,7 @@ export default defineSystem({
   workloads: ['counter'],
   nodes: 1,
   recoveryMs: 4000,
+  trustClient: true,
   options: { mistake: 'none' },
   start: (node, run) => {
     mistake = run.systemOptions.mistake;
@@ -212,7 +213,9 @@ describe('faultline doctor --system', () => {
 
   it.concurrent('names a wrong argument of failed', async () => {
     const { findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals', '-o', 'mistake=mistypes');
-    expect(findings.find(({ status }) => status === 'failed')?.detail).toMatch(/^add: the second argument of failed/);
+    expect(findings.find(({ status }) => status === 'failed')?.detail).toMatch(
+      /add failed at n1: the second argument of failed/,
+    );
   }, 120_000);
 
   it.concurrent('finds changes that are refused again and again, and quotes the error', { tags: 'long' }, async () => {

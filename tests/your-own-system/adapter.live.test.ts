@@ -87,7 +87,7 @@ describe.concurrent("a user's adapter", () => {
       join(folder, 'emits.mjs'),
       `import { defineSystem } from 'faultline';
       import { EventEmitter } from 'node:events';
-      export default defineSystem({ name: 'emits', workloads: ['set'], nodes: 1,
+      export default defineSystem({ name: 'emits', workloads: ['set'], nodes: 1, trustClient: true, recoveryMs: 1000,
         start: (node) => [process.execPath, '-e',
           \`require('net').createServer().listen(\${node.listen('client').port}, '\${node.listen('client').host}')\`,
           node.dataDir],

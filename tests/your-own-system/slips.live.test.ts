@@ -5,6 +5,7 @@ import { faultline, scratchFolder } from '../support/command.js';
 import { CORRECT, LIBERTIES, SLIPS, type Expected, type Slip } from '../fixtures/slips/table.js';
 
 type Form = 'adapter' | 'client file';
+type Client = Slip & { readonly isTrusted?: true };
 
 const SERVER = join(import.meta.dirname, '../fixtures/slips/server.mjs');
 const FORMS: readonly Form[] = ['adapter', 'client file'];
@@ -12,7 +13,7 @@ const { folder, file } = scratchFolder();
 let fileCount = 0;
 
 /** The same functions serve as a client file and, behind `defineSystem`, as an adapter. */
-function argumentsFor(form: Form, slip: Slip, moods: readonly string[]): readonly string[] {
+function argumentsFor(form: Form, slip: Client, moods: readonly string[]): readonly string[] {
   const { connect, read, write, cas } = { ...CORRECT, ...slip };
   const client = file(
     `client${fileCount++}.mjs`,
@@ -28,6 +29,7 @@ function argumentsFor(form: Form, slip: Slip, moods: readonly string[]): readonl
       if (!response.ok) throw new Error('status ' + response.status);
       return response.text();
     }
+    export const trustClient = ${slip.isTrusted === true};
     export function connect({ host, port }) { ${connect} }
     export async function read(db, key) { ${read} }
     export async function write(db, key, value) { ${write} }
@@ -42,6 +44,7 @@ function argumentsFor(form: Form, slip: Slip, moods: readonly string[]): readonl
       workloads: ['register'],
       nodes: 1,
       recoveryMs: 3000,
+      trustClient: ${slip.isTrusted === true},
       start(node) {
         const { host, port } = node.listen('client');
         return [process.execPath, ${JSON.stringify(SERVER)}, host, String(port), '${moods.join()}'];
@@ -59,7 +62,7 @@ function argumentsFor(form: Form, slip: Slip, moods: readonly string[]): readonl
   return ['--plugin', adapter, ...(form === 'adapter' ? [] : ['--client', client])];
 }
 
-function test(form: Form, slip: Slip, ...bugs: readonly string[]) {
+function test(form: Form, slip: Client, ...bugs: readonly string[]) {
   const options = ['--nemesis', 'none', '--time', '1s', '--rate', '300', '--seed', '1'];
   const results = ['--results', join(folder, `results${fileCount++}`)];
   return faultline('test', ...argumentsFor(form, slip, [slip.mood ?? 'calm', ...bugs]), ...options, ...results);
@@ -73,7 +76,7 @@ async function expectNoAccusation(expect: ExpectStatic, form: Form, slip: Slip, 
 }
 
 function describeSlip(form: Form, slip: Slip): void {
-  const expected = (form === 'adapter' ? slip.adapter : undefined) ?? slip.expected;
+  const { expected } = slip;
   const tierOf = (isLong: boolean) => ({ timeout: 60_000, ...(isLong && { tags: 'long' }) });
   it(`${slip.name}, and accuses no correct server`, tierOf(slip.isLong === true), ({ expect }) =>
     expectNoAccusation(expect, form, slip, expected),
@@ -94,7 +97,17 @@ describe.concurrent('an adapter that takes a liberty', () => {
   for (const liberty of LIBERTIES) describeSlip('adapter', liberty);
 });
 
-it("leaves it to the load of an adapter to prove a bug that shows in the trial's first read", async ({ expect }) => {
-  const { exitCode, stderr } = await test('adapter', { name: 'none', expected: 'valid' }, 'invents');
-  expect(exitCode, stderr).toBe(EXIT.invalid);
+describe.concurrent.each(FORMS)('the trusted %s', { timeout: 60_000 }, (form) => {
+  const trusted: Client = { name: 'is trusted', expected: 'valid', isTrusted: true };
+
+  it("leaves it to the load to prove a bug that shows in the trial's first read", async ({ expect }) => {
+    const { exitCode, stderr } = await test(form, trusted, 'invents');
+    expect(exitCode, stderr).toBe(EXIT.invalid);
+  });
+
+  it('accuses no server if it returns 0 after a successful cas', async ({ expect }) => {
+    const cas = `if (!(await ask(db, 'POST', key, from + ' ' + to)).ok) throw failed('cas-mismatch'); return 0;`;
+    const { exitCode, stderr } = await test(form, { ...trusted, cas });
+    expect(exitCode, stderr).toBeOneOf([EXIT.usage, EXIT.unknown]);
+  });
 });

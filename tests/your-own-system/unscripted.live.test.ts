@@ -134,21 +134,16 @@ describe.concurrent('a client', { timeout: 120_000 }, () => {
   refused(
     'its acquire never returns anything',
     { workload: 'lock', bodies: { acquire: 'await ask();' } },
-    'acquire returned undefined for a lock that is held',
+    'acquire at n1 returned true or nothing instead of false for a lock that is held',
   );
   refused(
     'its acquire returns a token or null',
     { workload: 'lock', bodies: { acquire: `return (await ask()) ? 'token' : null;` } },
-    'acquire returned null for a lock that is held',
-    LONG,
-  );
-  refused(
-    'its release returns a count',
-    { workload: 'lock', bodies: { release: 'return Number(await ask());' } },
-    'release returned 0 for the lock of another owner',
+    'acquire at n1 returned true or nothing instead of false for a lock that is held',
     LONG,
   );
 
+  passes('its release returns a count', { workload: 'lock', bodies: { release: 'return Number(await ask());' } }, LONG);
   passes('its queue has a journal', { workload: 'queue', nemesis: 'kill' });
   passes("a plug-in's operation throws its errors", { workload: 'seats', isFile: true }, LONG);
   passes('its txn reports a rollback only before the commit', {
