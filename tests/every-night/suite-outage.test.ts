@@ -9,11 +9,11 @@ const { folder, file } = scratchFolder();
 // The kernel could give a port of its own range to the server of another test.
 const at = `127.0.0.1:${(await freePorts(1))[0]}`;
 
+/** With some seeds, so short a run tests too little to be VALID. */
+const UP = '{ name: up, cluster: sim, time: 1s, nemesis: none, seeds: [1] }';
+
 const suite = (name: string, keys: string): string =>
-  file(
-    `${name}.yaml`,
-    `name: s\nentries:\n  - { name: down, ${keys} }\n  - { name: up, cluster: sim, time: 1s, nemesis: none }\n`,
-  );
+  file(`${name}.yaml`, `name: s\nentries:\n  - { name: down, ${keys} }\n  - ${UP}\n`);
 
 describe('a suite whose deployment is down', () => {
   it('records its runs as crashed in every shard, and runs the other entries', async () => {
