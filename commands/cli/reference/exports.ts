@@ -78,8 +78,7 @@ function clientFileBlocks(): Blocks {
     'They overrule what an adapter or a known database says, but add to its patterns and its excluded faults. ' +
       'Functions read the options from `node.options`. A program in another language can set only those fields that ' +
       'are not functions.',
-    'With `trustClient`, wrong answers in the trial and malformed ones in the load are blamed on the server too. ' +
-      '`survivesOneLoss` implies `durable = false`, and can use `ready` in place of `settled`.',
+    '`survivesOneLoss` implies `durable = false`, and can use `ready` in place of `settled`.',
     '### Starting nodes',
     'A file that exports `start(node, run)` starts its own nodes, unless an option names others. `nodes` is then ' +
       `their number, which defaults to 1. Only such a file can export ${andList(startOnly.map(code))}.`,

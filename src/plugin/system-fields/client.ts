@@ -28,7 +28,8 @@ export const clientFields = <Options, ClientAdapter>() => ({
   ),
   /**
    * Says that the client reports all its errors. A violation then counts even if [faultline cannot check
-   * that](../guide/your-own-system.md#the-trial-before-the-load).
+   * that](../guide/your-own-system.md#the-trial-before-the-load). Wrong answers in the trial and malformed ones in
+   * the load are blamed on the server too.
    */
   trustClient: flag(true),
 });
