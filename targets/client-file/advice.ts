@@ -9,7 +9,7 @@ import { mayBeHandled } from './watch.js';
 export const HINTS: Readonly<Record<string, string>> = {
   'open-failed':
     'Check the port and the credentials, and that the promise of connect resolves. ' +
-    'To wait for a slow start, export ready(nodes).',
+    'To wait for a slow start, define ready.',
   'no-primary': 'Check that primary can log in, and that it returns one of its nodes, a service, or host:port.',
 };
 

@@ -36,6 +36,7 @@ const NODE = {
   env: { USER: 'ünï' },
   argv: [],
   seeds: [{ host: '127.0.0.2', port: 7002 }],
+  options: { reads: 'local' },
 };
 const NEVER = new AbortController().signal;
 const { folder } = scratchFolder();
@@ -111,7 +112,12 @@ describe.each(Object.keys(TOOLS) as (keyof typeof TOOLS)[])('a client in %s', { 
     it('exports settings, groups and the number of parameters', async () => {
       expect(exports['detectionMs']).toBe(2000);
       expect(['connect', 'add', 'closed'].map((f) => functionOf(f).length)).toEqual([1, 3, 0]);
-      expect(await functionOf('list', exports['members'] as Exports)(NODE, NEVER)).toEqual(['n1', 'ünï', '127.0.0.2']);
+      expect(await functionOf('list', exports['members'] as Exports)(NODE, NEVER)).toEqual([
+        'n1',
+        'ünï',
+        '127.0.0.2',
+        'local',
+      ]);
     });
 
     it('keeps connections apart, and closes them', async () => {

@@ -43,6 +43,7 @@ type Node struct {
 	Env     map[string]string `json:"env"`
 	Argv    []string          `json:"argv"`
 	Seeds   []Endpoint        `json:"seeds"`
+	Options map[string]any    `json:"options"`
 }
 
 // A Step is one step of a transaction. F is "r", "w" or "append", or in a log "send", "poll" or "abort".

@@ -39,7 +39,8 @@ public final class Faultline {
       int port,
       Map<String, String> env,
       List<String> argv,
-      List<Endpoint> seeds) {}
+      List<Endpoint> seeds,
+      Map<String, Object> options) {}
 
   /** Says that an operation certainly had no effect. Other exceptions leave the outcome unknown. */
   public static final class Failed extends RuntimeException {

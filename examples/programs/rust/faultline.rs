@@ -54,6 +54,7 @@ pub struct Node {
     pub env: HashMap<String, String>,
     pub argv: Vec<String>,
     pub seeds: Vec<Endpoint>,
+    pub options: HashMap<String, Value>,
 }
 
 /// A function that takes a connection and up to three arguments.

@@ -14,14 +14,15 @@ export interface NodeToStart {
   readonly listen: ByPort;
   /** For each node, the addresses at which this one reaches it. */
   readonly peers: Readonly<Record<string, ByPort>>;
+  readonly options: unknown;
 }
 
-export function nodeToStart(node: Node, { system, cluster }: Run): NodeToStart {
+export function nodeToStart(node: Node, { system, cluster, systemOptions: options }: Run): NodeToStart {
   const { name, dataDir } = node;
   const byPort = (lookUp: (port: string) => Endpoint): ByPort =>
     Object.fromEntries(system.ports.flatMap((port) => entryFor(port, lookUp)));
   const peers = cluster.nodes.map((other) => [other.name, byPort((port) => node.peer(other.name, port))] as const);
-  return { name, dataDir, listen: byPort((port) => node.listen(port)), peers: Object.fromEntries(peers) };
+  return { name, dataDir, listen: byPort((port) => node.listen(port)), peers: Object.fromEntries(peers), options };
 }
 
 /** Copies what `install` has returned: for each name in the node's data folder, a path from the program's file. */
