@@ -22,16 +22,15 @@ export function bundledSql<Options>(
   return {
     workloadsIfNamed: NAMED_WORKLOADS,
     promise: (options, workload = '', nodes = 1) => {
-      const setup = system.setup(options as Options, nodes);
+      const setup = system.setup(options, nodes);
       return hasTransactions(workload) ? promiseOf(setup) : system.promise?.(setup, workload);
     },
     advice: (options, workload, nodes = 1) => {
       if (!hasTransactions(workload)) return undefined;
-      const setup = system.setup(options as Options, nodes);
-      return { ...adviceOf(setup, 'bundled', workload), ...system.advice(options as Options, setup, workload) };
+      const setup = system.setup(options, nodes);
+      return { ...adviceOf(setup, 'bundled', workload), ...system.advice(options, setup, workload) };
     },
-    sqlBegin: (options, workload, nodes = 1) =>
-      sqlBeginOf(system.dialect, workload, system.setup(options as Options, nodes)),
+    sqlBegin: (options, workload, nodes = 1) => sqlBeginOf(system.dialect, workload, system.setup(options, nodes)),
     client: {
       operations: system.dialect.operations,
       pauses: (run) => clientsOf(run).pauses?.(run) === true,

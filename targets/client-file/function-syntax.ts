@@ -1,4 +1,5 @@
-import { parseExpression } from '@babel/parser';
+import { createRequire } from 'node:module';
+import type * as Babel from '@babel/parser';
 
 /** What the source of a function shows about it. */
 export interface FunctionSyntax {
@@ -7,7 +8,7 @@ export interface FunctionSyntax {
   readonly neverReturns: boolean;
 }
 
-type Expression = ReturnType<typeof parseExpression>;
+type Expression = ReturnType<typeof Babel.parseExpression>;
 
 /** Both are false if the function has no source, like a native one. */
 export function syntaxOf(source: string): FunctionSyntax {
@@ -28,6 +29,8 @@ function functionIn(source: string) {
 }
 
 function parsed(source: string): Expression | undefined {
+  // The parser is slow to load, and a run without a client file does not need it.
+  const { parseExpression } = createRequire(import.meta.url)('@babel/parser') as typeof Babel;
   try {
     // Out of its file, a function may refer to what does not exist, such as a private field.
     return parseExpression(source, { errorRecovery: true });

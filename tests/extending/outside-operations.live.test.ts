@@ -142,10 +142,13 @@ describe('a workload without a trial', () => {
     expect((await faultline('doctor', ...flags)).stdout).toMatch(/FAILED +answers/);
   });
 
-  it('refuses a client whose operation always throws', async () => {
-    const source = 'export const balance = async (node, key) => node.balanceOf(key); export const recoveryMs = 500;';
-    const { exitCode, output } = await test('throwing', source);
-    expect(output).toContain('balance failed every time: node.balanceOf is not a function');
+  it.each([
+    ['throwing', "Promise.reject(new Error('no table'))", 'balance failed every time: no table'],
+    ['misspelled', 'node.balanceOf(key)', 'balance: node.balanceOf is not a function (misspelled.mjs:'],
+  ])('refuses a %s operation that never succeeds', async (name, call, message) => {
+    const source = `export const balance = async (node, key) => ${call}; export const recoveryMs = 500;`;
+    const { exitCode, output } = await test(name, source);
+    expect(output).toContain(message);
     expect(exitCode).toBe(EXIT.usage);
   });
 
