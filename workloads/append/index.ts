@@ -16,7 +16,9 @@ export const appendWorkload: Workload = {
     `Detects duplicated, lost and reordered elements. ${ONE_READS}`,
   operations: {
     read: readOperation('list', 'null -> the list, null if never written'),
-    append: writeOperation("an element (a 32-bit integer) -> the list's new length"),
+    append: writeOperation(
+      'an element (a 32-bit integer) -> anything; the new length is checked if a built-in client returns it',
+    ),
     [DELETE_KEY]: DELETE_OPERATION,
     [READ_REPLICA]: replicaOperation('list'),
   },

@@ -14,7 +14,7 @@ export const counterWorkload: Workload = {
     `Detects lost additions and retries that execute twice. ${ONE_READS}`,
   operations: {
     read: readOperation('number', 'null -> the total, null if never written'),
-    add: writeOperation('an amount -> the new total'),
+    add: writeOperation('an amount -> anything; the new total is checked if a built-in client returns it'),
   },
   generator: (run) => readsAndChanges(run, ({ draw }) => ({ f: 'add', value: 1 + Math.floor(draw(1) * 5) })),
   takesSpareClients: true,
