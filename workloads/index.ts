@@ -55,7 +55,8 @@ export function withDefaults(workload: Workload): Workload {
   const operations = Object.entries(workload.operations).map(([f, operation]) => {
     const namesake = original.operations?.[f];
     const hasForm = Object.keys(formOf(operation)).length > 0;
-    const inherited = hasForm ? {} : namesake === undefined ? usualForm(f) : formOf(namesake);
+    const defaultForm = namesake === undefined ? usualForm(f) : formOf(namesake);
+    const inherited = hasForm ? {} : defaultForm;
     const isOwn = namesake === undefined && !USUAL_NAMES.includes(f);
     return [f, { ...(isOwn && { mayBeRejected: true }), ...inherited, ...operation }] as const;
   });
