@@ -64,7 +64,7 @@ export function leftoverGuesses(sample: readonly Operation[], model: string): re
   ];
 }
 
-/** A key whose earlier data cannot be told from its new data proves nothing, and is left out. */
+/** Adds the writes of the earlier data. It drops each key whose initial state is uncertain, to avoid a false alarm. */
 function withEarlierData(operations: readonly Operation[], model: string): readonly Operation[] {
   if (model === 'log') return after(missingRecords(operations), operations);
   if (model === 'predicates') return after(missingRows(operations), operations);

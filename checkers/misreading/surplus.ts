@@ -16,9 +16,9 @@ export interface Sighting {
 export interface Surplus {
   /** The initial states that would account for it, the most likely first. Undefined stands for the model's own. */
   readonly states: readonly unknown[];
-  /** The values that it consists of, if it can be told apart into values. */
+  /** The values or elements that no write explains. Counters, strings and locks have none. */
   readonly sightings?: readonly Sighting[];
-  /** Set if it has no such values, and no common bug produces it. */
+  /** For a counter, a string or a lock: set if no common bug explains the surplus. */
   readonly isTelling?: boolean;
   /** Set if the key may have begun in another state than the first, because old and new data look alike. */
   readonly isUncertain?: boolean;

@@ -1,4 +1,4 @@
-/** The description of etcd, whoever starts its members. */
+/** The description of etcd that `--system etcd` and the known database share. */
 import { EVENTUAL, type DeployedSystem, type Run } from '../../src/internal.js';
 import { rankedNodes } from '../shared/ranked.js';
 import { etcdClients } from './etcd-client.js';

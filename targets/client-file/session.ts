@@ -46,7 +46,7 @@ export interface Connection extends AsyncDisposable {
   readonly db: unknown;
   /** The error that the driver has emitted, if any. */
   error?: unknown;
-  /** Whether an error that nobody handles ends the run. In the load, an adapter listens for errors by itself. */
+  /** Whether an unhandled error ends the run. It does in the load of an adapter, which must handle its own. */
   readonly isStrict?: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** The exports of a client file that mean what they mean in `defineSystem`, whoever starts the nodes. */
+/** Reads the fields of `defineSystem` that a client file can export with or without `start`. */
 import { z } from 'zod';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import { SYSTEM_FIELDS, SYSTEM_PARTS } from '../../src/plugin/system-fields/table.js';
