@@ -66,7 +66,7 @@ export class Conductor {
     );
     this.#context = { recording, timer, standby, bursts, admin: new AdminWatch(timer), progress: new ClientProgress() };
     this.#places = new Places(run, recording.parts.workload.fixedKeys);
-    this.#tours = new PointTours(run);
+    this.#tours = new PointTours(recording);
     this.#talks = new Talks(recording);
     this.#recovery = new Recovery(this.#context);
     this.#prober = new Prober(this.#context, this.#places, this.#recovery);

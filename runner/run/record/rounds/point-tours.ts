@@ -19,7 +19,11 @@ export class PointTours {
   /** By tier, the points that an ordinary start has passed. */
   readonly #ofStarts = new Map<string | undefined, Map<string, FilePoint>>();
 
-  constructor(private readonly run: Pick<Run, 'cluster' | 'system'>) {}
+  private readonly run: Pick<Run, 'cluster' | 'system'>;
+
+  constructor({ run }: { readonly run: Pick<Run, 'cluster' | 'system'> }) {
+    this.run = run;
+  }
 
   /** A round whose table is finished starts over, because the same point meets other data each time. */
   tableOf(round: Round): PointTable {
