@@ -16,10 +16,13 @@ import {
   type OpTable,
 } from '../../src/internal.js';
 import type { KeyFinding } from '../linearizable/judge.js';
+import type { AnyModel } from '../linearizable/model.js';
 import { doubtsAbout, type Doubt } from '../misreading/doubts.js';
 import { keyGuesses, otherModels, sampleOf, startGuesses, type Guess } from '../misreading/guesses.js';
 import { missingResultDoubts } from '../misreading/missing-results.js';
 import { oddOutcomesIn, type OddOutcome } from '../misreading/outcomes.js';
+import { isSameStructure } from '../own-model/structure.js';
+import { attempt } from '../own-model/watch.js';
 import { beforePrinting, type Limits } from '../shared/budget.js';
 import { awaited, type Stages } from '../shared/stages.js';
 
@@ -36,8 +39,8 @@ export interface Inquiry {
   readonly init: { readonly value: unknown } | undefined;
   /** Set if the user has ruled out other outcomes and keys. */
   readonly asRecorded: boolean;
-  /** Set for a user's model, which states its initial state by itself. */
-  readonly isOwnModel: boolean;
+  /** A user's model, which states its initial state by itself. */
+  readonly ownModel: AnyModel | undefined;
   /** Set if a key that is invalid by itself makes the history invalid. */
   readonly hasSeparateKeys: boolean;
   /** Set if the values can be read in only one way, as the steps of logs, lists and queries. */
@@ -111,7 +114,8 @@ class Suspect {
   }
 
   doubts(): readonly Doubt[] {
-    const { table, model, init, asRecorded, isOwnModel, hasFixedValues } = this.#inquiry;
+    const { table, model, init, asRecorded, ownModel, hasFixedValues } = this.#inquiry;
+    const isOwnModel = ownModel !== undefined;
     // A run knows its keys and its initial state, and its clients decide what their errors mean.
     if (table.isOfRun === true) return [];
     return doubtsAbout(table, () => this.#sample(), {
@@ -126,14 +130,15 @@ class Suspect {
 
   /** The guesses that contradict what is stated. An answer to a doubt is not questioned again. */
   hints(): readonly Guess[] {
-    const { table, model, init, isOwnModel, hasFixedValues } = this.#inquiry;
+    const { table, model, init, ownModel, hasFixedValues } = this.#inquiry;
     if (hasFixedValues || table.hasTime === false) return [];
     const sample = this.#sample();
     const isOfRun = table.isOfRun === true;
-    const mayStartOtherwise = init === undefined ? isOfRun || isOwnModel : init.value !== null;
+    const mayStartOtherwise = init === undefined ? isOfRun || ownModel !== undefined : init.value !== null;
+    const starts = mayStartOtherwise ? startGuesses(sample, model, init?.value) : [];
     return [
       ...(isOfRun ? keyGuesses(sample) : []),
-      ...(mayStartOtherwise ? startGuesses(sample, model, init?.value) : []),
+      ...starts.filter((guess) => ownModel === undefined || !startsAlike(ownModel, guess.init?.value, init?.value)),
       ...otherModels(sample, model),
     ];
   }
@@ -224,6 +229,11 @@ class Suspect {
       odd.find(({ row }) => named.has(invoked[row] as number)) ?? odd.find(({ row }) => this.#isOfBlamedKey(row));
     return nearest === undefined ? odd : [nearest, ...odd.filter((one) => one !== nearest)];
   }
+}
+
+/** Many models ignore their initial value, so that a guess would only repeat the same search. */
+function startsAlike(model: AnyModel, guessed: unknown, stated: unknown): boolean {
+  return attempt(() => isSameStructure(model.init(guessed), model.init(stated))) === true;
 }
 
 function outcomeOf({ valid, reason }: CheckResult): Outcome {

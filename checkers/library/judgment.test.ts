@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import {
   checkIsolation,
   checkLinearizable,
+  defineModel,
   checkLinearizableParallel,
   checkPromise,
   Recorder,
@@ -91,5 +92,26 @@ describe('a history that proves nothing', () => {
     expect(verdict()).toBe(true);
     await recorder.run(0, 'add', 1, () => Promise.reject(new Error('lost'))).catch(() => undefined);
     expect(verdict()).toBe('unknown');
+  });
+});
+
+describe("a user's model on an invalid history", () => {
+  const history = [
+    { f: 'read', result: 7, start: 0, end: 1 },
+    { f: 'write', value: 1, start: 2, end: 3 },
+    { f: 'read', result: 1, start: 4, end: 5 },
+  ];
+  const register = (init: (initial: unknown) => unknown) =>
+    defineModel({
+      name: 'own',
+      operations: { read: '', write: '' },
+      init,
+      apply: (state, { f, argument }) => (f === 'read' ? { state, result: state } : { state: argument }),
+    });
+
+  it('gets a hint at another initial value only if it uses that value', () => {
+    const questionFor = (init: (initial: unknown) => unknown) => checkLinearizable(history, register(init)).question;
+    expect(questionFor((initial) => initial ?? 0)).toContain('start at 7');
+    expect(questionFor(() => 0)).toBeUndefined();
   });
 });

@@ -113,7 +113,7 @@ function inquiryOf(checking: Checking, table: OpTable, limits: CallLimits): Inqu
     model: model.name,
     init: limits.initial === undefined ? undefined : { value: limits.initial },
     asRecorded: limits.asRecorded === true,
-    isOwnModel,
+    ownModel: isOwnModel ? model : undefined,
     hasSeparateKeys: hasSeparateKeys && !isOwnModel,
     hasFixedValues: builtInName(model) === 'list-append',
     operationAt: (row) => table.operation(row),

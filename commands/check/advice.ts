@@ -86,7 +86,7 @@ function inquiryOf(trials: Trials, { table, initial }: ReadHistory, stated: Read
     model: row.name,
     init: stated.init ?? (initial === undefined ? undefined : { value: initial }),
     asRecorded: stated.asRecorded === true,
-    isOwnModel,
+    ownModel: isOwnModel ? row.sequential : undefined,
     hasSeparateKeys: !isOwnModel && row.sequential !== undefined && !row.transactions && promise === undefined,
     hasFixedValues: row.isLog ?? row.hasStatements ?? row.transactions?.hasLists ?? false,
     operationAt: trials.operationAt,
