@@ -4,9 +4,18 @@ import { asWritten } from '../../src/history/scope.js';
 import { EACH_KIND } from '../../runner/run/plan/budget.js';
 import { FAMILIES } from '../../runner/run/plan/families.js';
 import { andList, formatDuration, hang } from '../../runner/shared/text.js';
+import { triggerOf } from '../../runner/steps/triggers/index.js';
 import { familiesOf, type Family } from '../../runner/store/families.js';
 import { assumedElectionMs, expectedRounds, roundMs } from '../../runner/store/round-length.js';
-import { crashesAtPoints, isInsideGroup, isRace, type Round, type Step, type When } from '../../runner/store/rounds.js';
+import {
+  crashesAtPoints,
+  hasBurst,
+  isInsideGroup,
+  isRace,
+  type Round,
+  type Step,
+  type When,
+} from '../../runner/store/rounds.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
 
 const GOAL_WORDS: Readonly<Record<Goal, string>> = {
@@ -49,13 +58,13 @@ function familyText({ name, priority, budgetMs }: Family): string {
 }
 
 function roundLines(round: Round, electionMs: number, width: number): readonly string[] {
-  const { sequence, steps, between, patient, optional, burst, goals = [] } = round;
+  const { sequence, steps, between, patient, optional, goals = [] } = round;
   const seconds = Math.round(roundMs(round, electionMs) / 1000);
   return [
     `  ${sequence}, about ${formatDuration(1000 * seconds)}`,
     ...steps.flatMap((step, i) => hang(`    ${i + 1}. `, stepText(step), width)),
     ...(crashesAtPoints(round) ? ['    Its fault is repeated at each new point.'] : []),
-    ...(burst === true && !crashesAtPoints(round) ? ['    It begins with a burst of load.'] : []),
+    ...(hasBurst(round) && !crashesAtPoints(round) ? ['    It begins with a burst of load.'] : []),
     ...(between === undefined ? [] : [`    It is skipped unless ${between.join(' and ')} talk to each other.`]),
     ...(goals.length === 0
       ? []
@@ -88,7 +97,8 @@ function stepText(step: Step): string {
 
 /** Empty for a step that starts at once. */
 function startText(from: When): string {
-  return from.after === undefined ? lengthText('after ', from) : `once ${conditionText(from)}`;
+  const wait = from.after === undefined ? lengthText('after ', from) : `once ${conditionText(from)}`;
+  return withTime('at', from, wait);
 }
 
 /** Empty for a step that may hit any node. */
@@ -105,23 +115,19 @@ function targetsText({ at, beside, of = 0 }: Step): string {
 }
 
 function endText(to: When): string {
-  if (to.after !== undefined) return `until ${conditionText(to)}`;
-  return lengthText('for ', to) || 'healed at once';
+  const wait = to.after === undefined ? lengthText('for ', to) : `until ${conditionText(to)}`;
+  return withTime('until', to, wait) || 'healed at once';
+}
+
+/** Puts the time from the start of the round, if there is one, before the words for the rest of the wait. */
+function withTime(preposition: string, { atMs }: When, wait: string): string {
+  if (atMs === undefined) return wait;
+  const time = `${preposition} ${formatDuration(Math.round(atMs))}`;
+  return wait === '' ? time : `${time}, and then ${wait}`;
 }
 
 function conditionText(when: When): string {
-  const step = `step ${(when.step ?? 0) + 1}`;
-  const words = {
-    started: `${step} is in force`,
-    replaced: when.step === undefined ? 'another node leads' : `${step} has replaced the leader`,
-    wrote: 'a new leader has acknowledged a write',
-    behind: 'the others are far ahead',
-    compacted: when.most === undefined ? 'the logs are compacted' : 'a compaction has begun',
-    played: 'its sequence is over',
-    ending: `${step} begins to heal`,
-    ended: `${step} is healed`,
-  };
-  return words[when.after ?? 'started'] + lengthText(', plus ', when);
+  return (triggerOf(when)?.words(when) ?? '') + lengthText(', plus ', when);
 }
 
 /** Empty for a length of zero. `plus` counts elections, and the bounds apply to the time that these take. */

@@ -10,17 +10,9 @@ import { isRecord } from '../../src/history/is-record.js';
 import { checkResultSchema } from '../../src/plugin/check-result.js';
 import { defined } from '../shared/defined.js';
 import { PRIORITY, type StoredFamily } from './families.js';
-import { forHiddenShard, roundSchema, type Round } from './rounds.js';
+import { roundsSchema } from './migrate-rounds.js';
+import { forHiddenShard, type Round } from './rounds.js';
 import { planSchema, resultsSchema, type StoredChecker, type StoredPlan, type StoredResults } from './schema.js';
-
-const stepSchema = roundSchema.shape.steps.element;
-/** `arbiter` did the same as `any`, because a minority takes nodes of each tier anyway. */
-const aimSchema = z
-  .enum([...stepSchema.shape.at.options, 'arbiter'])
-  .transform((aim) => (aim === 'arbiter' ? 'any' : aim));
-const roundsSchema = z.array(
-  roundSchema.extend({ steps: z.array(stepSchema.extend({ at: aimSchema, beside: aimSchema.exactOptional() })) }),
-);
 
 /** plan.json of any version. */
 export const planFileSchema = planSchema.extend({

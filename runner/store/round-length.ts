@@ -1,12 +1,11 @@
 /** Estimates how long rounds take. `electionMs` is the time that the system needs to replace its leader. */
 import { minoritySize } from '../../src/control/grudges.js';
+import { triggerOf } from '../steps/triggers/index.js';
 import type { StoredFamily } from './families.js';
 import { crashesAtPoints, failsAtPoints, isRace, nemesesIn, PROBE, type Round, type When } from './rounds.js';
 import type { StoredPlan } from './schema.js';
 import { GUESSED_ELECTION_MS, loadLimitMs, usualLoadMs } from './timing.js';
 
-/** How long a fault usually waits for each condition, in elections. */
-const WAITS = { started: 0, replaced: 1, wrote: 1.2, behind: 3, compacted: 0.2, played: 11 };
 /** The time until the service has recovered from a round. A node that returns often causes one more election. */
 const RECOVERY = { ms: 500, elections: 0.5 };
 /** What it takes to remove a member and add it again, beyond the time that it stays away. */
@@ -33,10 +32,11 @@ export function roundMs(round: Round, electionMs: number): number {
   if (crashesAtPoints(round)) return failsAtPoints(round) ? ERRORS_MS : POINTS_MS.all;
   const spans: Span[] = [];
   const timeOf = (when: When, baseMs: number): number => {
-    const { after = 'started', step } = when;
-    const { fromMs, toMs } = spans[step ?? -1] ?? { fromMs: baseMs, toMs: baseMs };
-    const conditionMs = after === 'ending' || after === 'ended' ? toMs : fromMs + WAITS[after] * electionMs;
-    return conditionMs + delayMsOf(when, electionMs);
+    const { after, step, atMs = 0 } = when;
+    const { fromMs, toMs } = spans[step ?? -1] ?? { fromMs: Math.max(baseMs, atMs), toMs: baseMs };
+    const waitMs = (triggerOf(when)?.usualWait ?? 0) * electionMs;
+    const conditionMs = after === 'ending' || after === 'ended' ? toMs : fromMs + waitMs;
+    return Math.max(atMs, conditionMs) + delayMsOf(when, electionMs);
   };
   // A step may wait for a later one, whose times are known only in the next pass.
   for (const [i, { fault, from = {}, to }] of [...steps.entries(), ...steps.entries()]) {

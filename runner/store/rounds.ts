@@ -2,6 +2,8 @@ import { z } from 'zod';
 import { crashPointSchema } from '../../src/control/point-schemas.js';
 import { FILE_ERROR } from '../../src/history/file-errors.js';
 import { GOALS, MISSES } from '../../src/history/rounds.js';
+import { loadOf, loadSchema } from '../steps/loads/index.js';
+import { whenSchema, type When } from '../steps/triggers/index.js';
 
 /** The rounds that measure a failover, that take the first faults to every tier, and that take them to every shard. */
 export const PROBE = 'probe';
@@ -22,41 +24,18 @@ export const CRASH_POINTS = 'crash-points';
 /** The family of those of them that let the operation fail first. */
 export const ERROR_POINTS = 'error-points';
 
-/** A point in a round. Lengths are in elections: the time that the system takes to replace a leader. */
-const whenSchema = z.object({
-  /**
-   * What must have happened to the step with the index `step`. `started`: its fault is in force. `replaced`: another
-   * node leads than when it started. `ending`: its healing begins. `ended`: it is healed. `behind`: the other nodes
-   * have acknowledged enough writes since its start to compact their logs. `wrote`: a new leader has acknowledged its
-   * first write; until its election, only the clients of the step's targets work. `played`: its fault, which steers an
-   * election, has run its course. `compacted`: the nodes have compacted their logs, if the system can ask them to.
-   */
-  after: z.enum(['started', 'replaced', 'wrote', 'behind', 'compacted', 'played', 'ending', 'ended']).exactOptional(),
-  /** Defaults to the step itself. */
-  step: z.int().min(0).exactOptional(),
-  /** The longest wait for `replaced`, `behind` or `compacted`. */
-  most: z.number().positive().exactOptional(),
-  /** A further delay. */
-  plus: z.number().min(0).exactOptional(),
-  /** Replaces `plus` with a share of the time that the last node needed to rejoin, once it answered. */
-  rejoins: z.number().min(0).exactOptional(),
-  /** Replaces `plus` with a length in milliseconds. */
-  ms: z.number().min(0).exactOptional(),
-  /** Bounds for `plus`, in milliseconds. */
-  leastMs: z.number().min(0).exactOptional(),
-  mostMs: z.number().min(0).exactOptional(),
-});
-
 /**
  * `follower`: neither the leader nor a target of an earlier step. `same` and `others`: the targets of another step, or
  * all other nodes. `rest`: nodes that no step has hit. `front`: nodes that have clients.
  */
 const aimSchema = z.enum(['leader', 'follower', 'same', 'others', 'rest', 'front', 'any']);
 
-/** One fault of a round. Steps that overlap need different nemeses. */
+/** A fault with its triggers and its load. Steps that overlap need different nemeses. */
 const stepSchema = z.object({
   /** `nemesis/kind` */
   fault: z.string(),
+  /** The whole value of the fault's start. Nothing is then drawn or aimed, and `fault` need name no kind. */
+  value: z.unknown().exactOptional(),
   /** The tier from which the fault takes its targets. */
   tier: z.string().exactOptional(),
   /** The nodes that the fault takes first, and those that it takes next. */
@@ -70,14 +49,8 @@ const stepSchema = z.object({
   to: whenSchema,
   /** How long the fault delays messages or fsyncs, in elections. */
   delay: z.number().positive().exactOptional(),
-  /** Most clients wait during the step's election. Those at its targets wait until these have missed some writes. */
-  standby: z.boolean().exactOptional(),
-  /** The clients pause until the step is due. Its fault follows a few writes at once, and meanwhile they only read. */
-  onlyReads: z.boolean().exactOptional(),
-  /** The clients pause until the leader is replaced. Those of its successor then write, and only reads follow. */
-  writesAtSuccessor: z.boolean().exactOptional(),
-  /** The clients pause from before the round until the step has ended, so that it meets nodes with nothing to do. */
-  idle: z.boolean().exactOptional(),
+  /** What the clients do, if they do not work as usual. */
+  load: loadSchema.exactOptional(),
   /** The nodes that this kill spares must take a write before it ends. Otherwise the load ends. */
   demandsProgress: z.boolean().exactOptional(),
   /** Overrides parameters that the nemesis draws, such as `drop`. */
@@ -108,8 +81,6 @@ export const roundSchema = z.object({
    * also make one needless.
    */
   optional: z.literal(true).exactOptional(),
-  /** Set if the first fault meets the highest load that the system and the machine allow. */
-  burst: z.literal(true).exactOptional(),
   /** The least pause after the round, in elections, however soon the service recovers. */
   calm: z.number().min(0),
 });
@@ -177,6 +148,24 @@ export function isRace({ steps }: Pick<Round, 'steps'>): boolean {
   return steps.some(({ to }) => to.after === 'played');
 }
 
+export function hasFixedFault(step: Step): boolean {
+  return 'value' in step;
+}
+
+/** Whether a round begins with a pause of all clients. */
+export function pausesClients({ steps }: Pick<Round, 'steps'>): boolean {
+  return steps.some((step) => loadOf(step)?.holds === 'all');
+}
+
+export function hasBurst({ steps }: Pick<Round, 'steps'>): boolean {
+  return steps.some(({ load }) => load === 'burst');
+}
+
+/** Gives a burst to every step that has no other load, so that the round keeps it if `shrink` removes one. */
+export function withBurst(round: Round): Round {
+  return { ...round, steps: round.steps.map((step) => ({ ...step, load: step.load ?? 'burst' })) };
+}
+
 export function crashesAtPoints({ sequence }: Pick<Round, 'sequence'>): boolean {
   return sequence === CRASH_POINTS;
 }
@@ -208,6 +197,6 @@ export function nemesesIn(rounds: readonly Round[]): ReadonlySet<string> {
 
 export type PlayedRounds = z.infer<typeof playedRoundsSchema>;
 export type Untested = z.infer<typeof untestedSchema>;
-export type When = z.infer<typeof whenSchema>;
+export type { When };
 export type Step = z.infer<typeof stepSchema>;
 export type Round = z.infer<typeof roundSchema>;

@@ -9,7 +9,7 @@ const CUT: Step = {
   fault: 'partition/one-node',
   at: 'leader',
   to: { after: 'replaced', plus: 0.5 },
-  writesAtSuccessor: true,
+  load: 'writes-at-successor',
 };
 
 async function play(bug: readonly string[]) {

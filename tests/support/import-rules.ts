@@ -39,6 +39,7 @@ const TARGET = ['runner/run/target.ts', 'runner/run/target-traits.ts'];
 /** The folders above the plug-ins, from the bottom up. Each may import `src/` and the lines before its own. */
 const LAYERS = [
   ['runner/shared/'],
+  ['runner/steps/'],
   ['runner/store/', 'runner/formats/', 'runner/registry/'],
   ['runner/analysis/'],
   ['runner/report/'],
@@ -105,7 +106,15 @@ export const IMPORT_RULES: readonly ImportRule[] = [
   // Planning and judging share only the stored plan.
   {
     from: 'runner/run/plan/',
-    to: ['src/', 'runner/shared/', 'runner/store/', 'runner/registry/', ...TARGET, 'runner/run/record/provision.ts'],
+    to: [
+      'src/',
+      'runner/shared/',
+      'runner/steps/',
+      'runner/store/',
+      'runner/registry/',
+      ...TARGET,
+      'runner/run/record/provision.ts',
+    ],
   },
   // Judging knows neither how a run was planned nor how it is reported.
   {
@@ -126,6 +135,7 @@ export const IMPORT_RULES: readonly ImportRule[] = [
     to: [
       'src/',
       'runner/shared/',
+      'runner/steps/',
       'runner/store/',
       'runner/formats/',
       'runner/run/target-traits.ts',

@@ -1,6 +1,7 @@
 /** Chooses the rounds whose first fault meets a burst of load. `record/rounds/bursts.ts` plays the bursts. */
 import { Random } from '../../../src/random/random.js';
-import { crashesAtPoints, isRace, PROBE, type Round, type Step } from '../../store/rounds.js';
+import { loadOf } from '../../steps/loads/index.js';
+import { crashesAtPoints, isRace, PROBE, withBurst, type Round, type Step } from '../../store/rounds.js';
 import { nemesisOfFault } from './names.js';
 
 const SHARE = 1 / 3;
@@ -20,7 +21,7 @@ export function withBursts(rounds: readonly Round[], seed: number): Round[] {
   const needsLoad = (round: Round): boolean =>
     isFirstCrash(round) || crashesAtPoints(round) || round.goals?.includes('snapshot') === true || losesReplies(round);
   const getsBurst = (round: Round): boolean => canBurst(round) && (needsLoad(round) || random.float() < SHARE);
-  return rounds.map((round) => (getsBurst(round) ? { ...round, burst: true } : round));
+  return rounds.map((round) => (getsBurst(round) ? withBurst(round) : round));
 }
 
 /** The probe measures an election. Races and steps that hold clients back depend on which few writes get through. */
@@ -28,8 +29,8 @@ function canBurst(round: Round): boolean {
   return round.sequence !== PROBE && !isRace(round) && !round.steps.some(holdsClients) && round.steps.some(isOpening);
 }
 
-function holdsClients({ standby, onlyReads, writesAtSuccessor, idle, from }: Step): boolean {
-  return [standby, onlyReads, writesAtSuccessor, idle].includes(true) || from?.after === 'wrote';
+function holdsClients(step: Step): boolean {
+  return loadOf(step)?.holds !== undefined || step.from?.after === 'wrote';
 }
 
 /** Whether a step waits for no event, which might come only after the burst. */

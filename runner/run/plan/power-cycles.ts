@@ -27,7 +27,7 @@ export function powerCycle(dice: Dice, number: number, hasPoints: boolean): Roun
  */
 function cutAfterAcknowledgment({ fault }: Dice): Step | undefined {
   const kind = fault(ONE) || fault(UNSYNCED_RENAME);
-  return kind === '' ? undefined : { fault: kind, at: 'any', to: {}, onlyReads: true, with: { abrupt: true } };
+  return kind === '' ? undefined : { fault: kind, at: 'any', to: {}, load: 'only-reads', with: { abrupt: true } };
 }
 
 function cutDuringWrites({ fault, between }: Dice, hasPoints: boolean): Step {

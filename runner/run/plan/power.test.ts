@@ -198,7 +198,7 @@ describe('the kinds that need the layer', () => {
     const { rounds = [] } = planOf({ ...unscheduled(), nodes: 1, nemesis: [`power/${kind}`] });
     const cuts = rounds.filter(({ sequence }) => sequence === 'power-cycle').flatMap(({ steps }) => steps);
     expect(cuts.map(({ fault }) => fault)).toEqual(Array.from({ length: 30 }, () => `power/${kind}`));
-    expect(cuts.filter(({ onlyReads }) => onlyReads === true)).toHaveLength(afterAcknowledgments);
+    expect(cuts.filter(({ load }) => load === 'only-reads')).toHaveLength(afterAcknowledgments);
   });
 
   it.each<TargetOptions>([

@@ -47,7 +47,7 @@ export class RoundDrawer {
     const forRaces = faults.some((name) => nemesisOfFault(name) === RACE) ? CUT : undefined;
     const fault = [CUT, 'kill/one', 'pause/one'].find((name) => faults.includes(name)) ?? forRaces;
     if (fault === undefined) return [];
-    const step: Step = { fault, at: 'leader', to: replaced(0.3), standby: true };
+    const step: Step = { fault, at: 'leader', to: replaced(0.3), load: 'standby' };
     return [this.#round(PROBE, [fault === CUT ? { ...step, with: { drop: 'stall' } } : step])];
   }
 

@@ -45,7 +45,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
     description: 'Cuts the leader off and sets its clock back until another node leads, then often kills that node.',
     goals: ['successor', 'overlap'],
     steps: ({ fault, maybe, between }) => [
-      { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: replaced(between(0.2, 0.6)), standby: true },
+      { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: replaced(between(0.2, 0.6)), load: 'standby' },
       ...clockBack({ fault, maybe }),
       ...maybe({ fault: fault('kill/one'), at: 'leader', from: ending(0), to: { plus: between(0.3, 1.2) } }),
     ],
@@ -76,7 +76,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
           : { fault: fault('pause/minority', 'kill/minority') }),
         at: 'leader',
         ...(i === 0 ? {} : { from: succeeded(i - 1, pick(0, between(0, 0.3))), beside: 'others', of: i - 1 }),
-        ...(i === 0 ? { standby: pick(true, false) } : {}),
+        ...(i === 0 && pick(true, false) && { load: 'standby' }),
         to: i === last ? replaced(0.3) : started(i + 1),
       }));
       return [...removals, ...slowly(dice, last, 0.3)];
@@ -109,7 +109,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
     description: 'Pauses the leader until another node leads, then lets it answer the requests that waited.',
     goals: ['successor', 'overlap'],
     steps: ({ fault, maybe, between }) => [
-      { fault: fault('pause/one'), at: 'leader', to: replaced(between(0.15, 0.4)), standby: true },
+      { fault: fault('pause/one'), at: 'leader', to: replaced(between(0.15, 0.4)), load: 'standby' },
       ...maybe({ fault: fault(CUT), at: 'same', from: started(0), to: ended(0, between(0.2, 0.5)) }, 0.8),
     ],
   },
@@ -122,9 +122,9 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
         at: 'leader',
         delay: between(1.8, 2.3),
         to: ended(1, 0.1),
-        standby: true,
+        load: 'standby',
       },
-      { fault: fault('pause/one'), at: 'leader', from: started(0, 0.45), to: replaced(0.1), standby: true },
+      { fault: fault('pause/one'), at: 'leader', from: started(0, 0.45), to: replaced(0.1), load: 'standby' },
     ],
   },
   overstay: {
@@ -137,7 +137,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
         at: 'same',
         from: started(0, 0.6),
         to: replaced(0.3),
-        standby: true,
+        load: 'standby',
         with: { drop: 'stall' },
       },
     ],
@@ -198,7 +198,13 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
     description: 'Lets followers forward requests but hear nothing, and then catch up over slow links.',
     goals: ['every-fault'],
     steps: ({ fault, between }) => [
-      { fault: fault('partition/one-way'), at: 'follower', to: { plus: between(0.7, 1.1) }, standby: true, ...LOSING },
+      {
+        fault: fault('partition/one-way'),
+        at: 'follower',
+        to: { plus: between(0.7, 1.1) },
+        load: 'standby',
+        ...LOSING,
+      },
       { fault: fault('slow/node-delay'), at: 'same', delay: between(0.3, 0.6), from: ending(0), to: { plus: 1 } },
     ],
   },
@@ -211,7 +217,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
     description: 'Restarts the majority while the leader is cut off, and often all nodes once the cut has healed.',
     goals: ['successor', 'overlap'],
     steps: ({ fault, maybe, between }) => [
-      { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: replaced(0.2), standby: true },
+      { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: replaced(0.2), load: 'standby' },
       { fault: fault('power/majority'), at: 'others', from: started(0), to: {} },
       ...clockBack({ fault, maybe }),
       ...maybe({ fault: fault('power/all'), at: 'any', from: ended(0, between(0, 0.5)), to: {} }),
@@ -295,7 +301,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
         at: 'leader',
         delay: between(0.3, 0.5),
         to: { ...replaced(0.1), most: 2 },
-        standby: true,
+        load: 'standby',
       },
       { fault: fault('transfer/any'), at: 'leader', from: started(0), to: ending(0) },
     ],
@@ -473,7 +479,7 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
     suits: (table) => canCompact(table) && table.system.compactKeepsLog !== true,
     patient: true,
     steps: ({ fault, between }) => [
-      { fault: fault('kill/minority'), at: 'follower', from: COMPACTED, to: {}, idle: true },
+      { fault: fault('kill/minority'), at: 'follower', from: COMPACTED, to: {}, load: 'idle' },
       {
         fault: fault('kill/minority'),
         at: 'leader',

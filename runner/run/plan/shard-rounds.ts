@@ -20,7 +20,7 @@ const UNANNOUNCED_COMMIT: readonly Step[] = [
     at: 'same',
     from: { after: 'started', step: 0, plus: 0.3 },
     to: replaced(0.5),
-    onlyReads: true,
+    load: 'only-reads',
     with: { drop: 'reset' },
   },
 ];
@@ -34,7 +34,7 @@ const IDLE_LEADER: readonly Step[] = [
     fault: CUT,
     at: 'leader',
     to: { ...replaced(0.5), most: 3 },
-    writesAtSuccessor: true,
+    load: 'writes-at-successor',
     with: { inside: true, drop: 'stall' },
   },
 ];
@@ -61,10 +61,10 @@ export function leaderLosses(faults: Faults, run: Timeouts): Round[] {
       at: 'leader',
       // The clients of the old leader must get out of the calls that it cannot answer.
       to: { ...replaced(0.8), most: 3, leastMs: callsMs },
-      standby: true,
+      load: 'standby',
       with: { inside: true, drop: 'stall' },
     },
-    { fault: 'pause/one', at: 'leader', to: replaced(0.3), standby: true },
+    { fault: 'pause/one', at: 'leader', to: replaced(0.3), load: 'standby' },
   ];
   return roundsOf(
     steps.map((step) => [step]),

@@ -2,15 +2,13 @@ import { expect, it } from 'vitest';
 import { testClock } from '../../../../clusters/sim/testing/clock.js';
 import type { Op } from '../../../../src/history/op.js';
 import { NS_PER_MS, type Clock } from '../../../../src/time/clock.js';
+import { burst, LEAD_MS } from '../../../steps/loads/burst.js';
+import type { RoundStage } from '../../../steps/stage.js';
 import { burstNote } from '../../../store/burst-note.js';
-import type { Round } from '../../../store/rounds.js';
 import { Recorder } from '../recorder.js';
-import { ALL_BURSTS, Bursts, LEAD_MS, LONGEST_BURST } from './bursts.js';
+import { ALL_BURSTS, Bursts, LONGEST_BURST } from './bursts.js';
 
 const USUAL_RATE = 200;
-const PLAIN: Round = { sequence: 'blackout', steps: [], calm: 0 };
-const BUSY: Round = { ...PLAIN, burst: true };
-const { signal } = new AbortController();
 
 /** A system that serves up to `capacity` operations a second. Its `state` may be changed while it runs. */
 function world(capacity: number) {
@@ -43,30 +41,33 @@ function world(capacity: number) {
       await time.sleep(5);
     }
   };
-  /** Plays a round whose fault begins at once, and is followed by `rest`. */
-  const play = async (round: Round, rest: () => Promise<unknown> = async () => undefined): Promise<void> => {
-    const leading = serve(round.burst ? LEAD_MS : 0);
-    await bursts.during(round, signal, async () => {
-      recorder.record({ process: 'nemesis/kill', type: 'invoke', f: 'start', value: null });
-      await leading;
-      await rest();
-    });
+  const lead = (signal = new AbortController().signal) =>
+    burst.beforeRound?.({ run: { clock }, timer: { signal }, beginBurst: () => bursts.begin() } as RoundStage);
+  /** Plays a round with a burst, whose fault begins at once, and is followed by `rest`. */
+  const play = async (rest: () => Promise<unknown> = async () => undefined): Promise<void> => {
+    const leading = serve(LEAD_MS);
+    using _burst = (await lead()) ?? undefined;
+    recorder.record({ process: 'nemesis/kill', type: 'invoke', f: 'start', value: null });
+    await leading;
+    await rest();
   };
-  return { bursts, state, clock, record, serve, play, notes: () => ops.flatMap((op) => burstNote(op) ?? []) };
+  return { bursts, state, clock, record, serve, lead, play, notes: () => ops.flatMap((op) => burstNote(op) ?? []) };
 }
 
 it('lets the first fault meet all that the system can serve, and ends with the round', async () => {
   const { bursts, play, notes } = world(1500);
-  await play(BUSY);
+  await play();
   expect(notes()).toEqual([{ okPerSecond: 1500, ms: LEAD_MS, operations: 375 }]);
   expect(bursts.rate).toBeUndefined();
 });
 
-it('neither delays nor notes a round without a burst', async () => {
-  const { clock, play, notes } = world(1500);
-  await play(PLAIN);
-  expect(clock.now()).toBe(0);
-  expect(notes()).toEqual([]);
+it.each([
+  [{ load: 'burst' }, true],
+  [{}, false],
+] as const)('sustains a high rate for a step with %j: %s', (load, isRaised) => {
+  const { bursts } = world(1500);
+  using _sustained = bursts.sustain({ steps: [{ fault: 'kill/one', at: 'any', to: {}, ...load }] });
+  expect(bursts.rate !== undefined).toBe(isRaised);
 });
 
 it.each([
@@ -74,20 +75,20 @@ it.each([
   ['its operations', 10_000, { operations: LONGEST_BURST.operations }],
 ])('ends before a long round when it has used up %s', async (_limit, capacity, note) => {
   const { play, serve, notes } = world(capacity);
-  await play(BUSY, () => serve(5000));
+  await play(() => serve(5000));
   expect(notes()).toMatchObject([note]);
 });
 
 it('ends after a second on an overloaded machine', async () => {
   const { state, play, serve, notes } = world(1000);
   state.spare = 0;
-  await play(BUSY, () => serve(2000));
+  await play(() => serve(2000));
   expect(notes()).toMatchObject([{ ms: 1000 }]);
 });
 
 it('backs off while timers are late, and rises again afterward', async () => {
   const { bursts, state, play, serve } = world(1600);
-  await play(BUSY, async () => {
+  await play(async () => {
     state.lagMs = 80;
     await serve(700);
     expect(bursts.rate).toBe(USUAL_RATE);
@@ -104,7 +105,7 @@ it.each([
   ['a quick refusal', 'fail', 10, false],
 ] as const)('after %s (%s in %i ms), falling to the usual rate is %s', async (_name, type, ms, falls) => {
   const { bursts, play, record, serve } = world(1600);
-  await play(BUSY, async () => {
+  await play(async () => {
     record(1, 'invoke');
     await serve(ms);
     record(1, type);
@@ -115,16 +116,16 @@ it.each([
 it('leaves bursts out while they have had their share of the history', async () => {
   const { clock, play, serve, notes } = world(10_000);
   const fitting = ALL_BURSTS.operations / LONGEST_BURST.operations + 1;
-  for (let round = 0; round < fitting + 2; round++) await play(BUSY, () => serve(300));
+  for (let round = 0; round < fitting + 2; round++) await play(() => serve(300));
   expect(notes()).toHaveLength(fitting);
   await clock.sleep(60_000);
-  await play(BUSY);
+  await play();
   expect(notes()).toHaveLength(fitting + 1);
 });
 
 it('ends if the load ends before the first fault', async () => {
-  const { bursts } = world(1000);
+  const { bursts, lead } = world(1000);
   const over = AbortSignal.abort(new Error('the load has ended'));
-  await expect(bursts.during(BUSY, over, () => expect.unreachable())).rejects.toThrow('the load has ended');
+  await expect(lead(over)).rejects.toThrow('the load has ended');
   expect(bursts.rate).toBeUndefined();
 });

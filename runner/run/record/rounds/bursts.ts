@@ -7,12 +7,10 @@
 import { isClientOp, isLongReader, type Op, type ProcessId } from '../../../../src/history/op.js';
 import { NS_PER_MS, NS_PER_S, type Clock } from '../../../../src/time/clock.js';
 import { BURST, type BurstNote } from '../../../store/burst-note.js';
-import { crashesAtPoints, type Round } from '../../../store/rounds.js';
+import { hasBurst, type Round } from '../../../store/rounds.js';
 import { OverloadWatch, processorTimes, type ProcessorTimes } from '../overload-watch.js';
 import type { Recorder } from '../recorder.js';
 
-/** How long a burst lasts before the round's faults may begin. */
-export const LEAD_MS = 250;
 /** A burst ends at the first of these limits, even if its round goes on. */
 export const LONGEST_BURST = { ms: 3000, operations: 5000 };
 /** All bursts of a run have this many operations, and this share of what the usual rate allows. */
@@ -39,8 +37,6 @@ export class Bursts {
   readonly #startNs: number;
   #current: Burst | undefined;
   #sustained: Burst | undefined;
-  /** Whether the round that is being played may have bursts. */
-  #isAllowed = false;
   #operations = 0;
 
   constructor(private readonly setting: BurstSetting) {
@@ -57,23 +53,17 @@ export class Bursts {
     this.#sustained?.observe(op);
   }
 
-  /** Calls `play`, during a burst if the round has one and the history has room for it. */
-  async during(round: Round, signal: AbortSignal, play: () => Promise<void>): Promise<void> {
-    this.#isAllowed = round.burst === true;
-    if (!this.#isAllowed || !this.#hasRoom || crashesAtPoints(round)) return play();
+  /** Begins a burst, which ends when the result is disposed of. Returns undefined if the history has no room for it. */
+  begin(): Disposable | undefined {
+    if (!this.#hasRoom) return undefined;
     const burst = new Burst(this.setting, (note) => this.#ended(note));
     this.#current = burst;
-    try {
-      await this.setting.clock.sleep(LEAD_MS, signal);
-      await play();
-    } finally {
-      burst.end();
-    }
+    return { [Symbol.dispose]: () => burst.end() };
   }
 
-  /** Lets one burst follow another until the result is disposed of, for a round that needs many writes. */
-  sustain(): Disposable {
-    let goesOn = this.#isAllowed;
+  /** Lets one burst follow another until the result is disposed of, if the round may have bursts. */
+  sustain(round: Pick<Round, 'steps'>): Disposable {
+    let goesOn = hasBurst(round);
     const renew = (): void => {
       this.#sustained = goesOn ? new Burst(this.setting, renew) : undefined;
     };

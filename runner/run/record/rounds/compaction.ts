@@ -7,6 +7,8 @@ import { knownGroups } from '../../../../src/plugin/known-groups.js';
 import type { Run } from '../../../../src/plugin/system.js';
 import { callOff, heeding } from '../../../../src/time/within.js';
 import { defined } from '../../../shared/defined.js';
+import { MOST } from '../../../steps/stage.js';
+import type { Round } from '../../../store/rounds.js';
 import { reachableLag, shortensOnRequest } from '../../../store/snapshots.js';
 import type { Recording } from '../recording.js';
 import type { Bursts } from './bursts.js';
@@ -20,8 +22,6 @@ export const COMPACT_MS = 10_000;
 const GUESSED_LAG = 500;
 /** The writes that a node misses before the others are asked to compact. */
 const LAG_BEFORE_REQUEST = 50;
-/** The longest wait for these writes, in elections. */
-const MOST = 5;
 /** The longest wait for each write of a declared lag. Even a busy machine is faster than this in a burst. */
 const MS_PER_WRITE = 8;
 /** While a longer lag than this builds up, the clients concentrate on writes. */
@@ -98,6 +98,7 @@ export class Maintenance implements Disposable {
  */
 export async function leaveBehind(
   { timer, progress, recording, standby, bursts }: LagContext,
+  round: Round,
   away: readonly string[],
   most: number | undefined,
 ): Promise<Observed['snapshot']> {
@@ -109,7 +110,7 @@ export async function leaveBehind(
   // A lag that the system has declared is worth a longer wait, and a higher load.
   const mustReachLag = most === undefined && declared !== undefined;
   const limitMs = mustReachLag ? Math.max(usualLimitMs, timeMs / 4, lag * MS_PER_WRITE) : usualLimitMs;
-  using _burst = mustReachLag ? bursts.sustain() : undefined;
+  using _burst = mustReachLag ? bursts.sustain(round) : undefined;
   const favorsWriters = mustReachLag && lag > LONG_LAG;
   if (favorsWriters) standby.favorWriters(away, (op) => isPlainWrite(op, recording.run));
   await timer.until(() => progress.writes > before + lag, limitMs);

@@ -174,7 +174,7 @@ export class Conductor {
       ? new PointRound(this.#context, { round, place, leader, random, tours: this.#tours })
       : new RunningRound(this.#context, round, place, random, probe);
     const { record } = running;
-    await this.bursts.during(round, timer.signal, () => running.play()).finally(() => this.#noteEnd(round, record));
+    await running.play().finally(() => this.#noteEnd(round, record));
     const endNs = run.clock.now();
     this.#stopIfMembersMissing();
     if (!(await awaitRedundancy(this.recording, timer, round))) this.stop();

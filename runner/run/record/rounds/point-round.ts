@@ -15,7 +15,7 @@ import type { Place } from './places.js';
 import type { PointTable } from './point-table.js';
 import { crashableNodes, type PointTours } from './point-tours.js';
 import { RoundRecord } from './round-record.js';
-import type { RoundContext } from './round.js';
+import type { RoundContext } from './round-context.js';
 
 /** A program is held this long at its point, so that an answer that does not wait for the disk gets out. */
 const HOLD_MS = 100;
@@ -130,7 +130,7 @@ export class PointRound {
     if (!(await this.#crash(node, undefined))) return false;
     // A second pass would need a second lag.
     this.#table.skipStages();
-    seen.snapshot = await leaveBehind(this.context, [node.name], undefined);
+    seen.snapshot = await leaveBehind(this.context, this.setting.round, [node.name], undefined);
     if (seen.snapshot === true) return this.#crashAtStarts(node, 'catching-up', CHAIN_MS.afterLag);
     await this.#watchStart(node, 'starting', false);
     return false;
@@ -170,7 +170,7 @@ export class PointRound {
     const fromMs = timer.elapsedMs;
     const patienceMs = (): number => (progress.writes < enoughWrites ? PATIENCE_MS.most : PATIENCE_MS.busy);
     // Many programs start a new file only after so many writes.
-    using _burst = bursts.sustain();
+    using _burst = bursts.sustain(this.setting.round);
     return await this.#watch(node, 'serving', () => timer.elapsedMs - fromMs >= stretched(patienceMs()));
   }
 

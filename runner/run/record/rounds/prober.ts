@@ -111,7 +111,7 @@ export class Prober {
       const isSeveral = nodes.length > 1;
       const fault = isSeveral ? { fault: CUT_MINORITY } : {};
       // The clients of an old primary must keep writing, so none waits.
-      const steps = round.steps.map((step) => ({ ...step, standby: false, ...fault }));
+      const steps = round.steps.map(({ load: _load, ...step }) => ({ ...step, ...fault }));
       const probe = { nodes, quietMs, mostMs: isSeveral ? quietMs : outageMs };
       this.#laterCuts = cuts.length;
       const { reactions } = yield { round: { ...round, steps }, place: this.places.whole, probe };

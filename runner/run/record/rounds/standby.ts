@@ -2,6 +2,7 @@ import { pending } from '../../../../src/generator/ask.js';
 import { withBusy } from '../../../../src/generator/context.js';
 import type { Generator, GeneratorContext, Next, OpDraft } from '../../../../src/generator/types.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
+import type { Clients } from '../../../steps/stage.js';
 
 const POLL_NS = 10 * NS_PER_MS;
 /** How often a generator may draw its next operation while only some operations are allowed. */
@@ -11,7 +12,7 @@ const DRAWS = 16;
  * Keeps some clients idle during an election. Requests that meet a fault hang until they time out, so otherwise no
  * client would be free to write at the new leader and then read at the old one.
  */
-export class Standby {
+export class Standby implements Clients {
   /** `place` counts a node's clients from 0. */
   #waits: ((node: string, place: number) => boolean) | undefined;
   #allows: ((op: OpDraft) => boolean) | undefined;
@@ -23,21 +24,15 @@ export class Standby {
     private readonly finishing: readonly string[] = [],
   ) {}
 
-  /** At these nodes, only the first client works. */
   hold(nodes = this.nodes): void {
     this.#waits = (node, place) => place > 0 && nodes.includes(node);
   }
 
-  /** Only the clients of these nodes work. If they are in a tier without clients, any client may reach them. */
   favor(nodes: readonly string[]): void {
     const areBehindOthers = nodes.length > 0 && !nodes.some((node) => this.nodes.includes(node));
     this.#waits = areBehindOthers ? undefined : (node) => !nodes.includes(node);
   }
 
-  /**
-   * Only every second client of a node works, or its only one. In most built-in workloads with reads, every second
-   * client does not write.
-   */
   favorReaders(clients: number): void {
     const shared = this.nodes.slice(0, Math.max(0, clients - this.nodes.length));
     this.#waits = (node, place) => place % 2 === 0 && shared.includes(node);
@@ -49,7 +44,6 @@ export class Standby {
     this.#prefers = isWrite;
   }
 
-  /** All clients work, but begin only the operations that match. */
   allowOnly(matches: (op: OpDraft) => boolean): void {
     this.#waits = undefined;
     this.#allows = matches;
