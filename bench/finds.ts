@@ -7,7 +7,7 @@ import { decisiveFindings } from '../runner/analysis/results.js';
 import { clusters, systems } from '../runner/registry/built-ins.js';
 import { usePlugins } from '../runner/registry/registered.js';
 import { checkedParts } from '../runner/run/controller/record-task.js';
-import { RunningJudge } from '../runner/run/judge/interim.js';
+import { SimulatedJudge } from '../runner/run/judge/simulated-judge.js';
 import { judgeRun } from '../runner/run/judge/judge.js';
 import { planRun } from '../runner/run/plan/plan.js';
 import { recordRun } from '../runner/run/record/record.js';
@@ -20,8 +20,6 @@ import type { BugInfo } from '../src/plugin/system.js';
 
 const NODES = 5;
 const NS_PER_SECOND = 1e9;
-/** A simulated history is checked each time that it has grown by this factor. */
-const GROWTH = 1.6;
 
 type Ran = Pick<MemoryRun, 'ops' | 'results'>;
 
@@ -65,14 +63,7 @@ function isWanted({ name, survives, kind }: BugInfo): boolean {
 /** Simulates a run that ends at its first violation, as a real one does. */
 async function simulate(opened: Target, plan: StoredPlan): Promise<Ran> {
   const ops: Op[] = [];
-  const judge = new RunningJudge(opened, plan);
-  let checked = 0;
-  const check = async (isAudited: boolean) => {
-    if (ops.length < GROWTH * checked) return undefined;
-    checked = ops.length;
-    return judge.check(isAudited);
-  };
-  const parts = { ...checkedParts(opened, plan), interim: { observe: (op: Op) => judge.observe(op), check } };
+  const parts = { ...checkedParts(opened, plan), interim: new SimulatedJudge(opened, plan) };
   const outcome = await recordRun(plan, parts, { runId: 'sim', runDir: '/run', event: (op) => ops.push(op) }, signal);
   return { ops, results: await judgeRun(opened, plan, History.from(ops), { ...outcome, runId: 'sim', durationMs: 0 }) };
 }

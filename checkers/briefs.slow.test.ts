@@ -5,8 +5,7 @@ import type { Op } from '../src/internal.js';
 import { BOTH_TIERS, cases } from '../tests/support/long-runs.js';
 import { LEVELS } from './consistency/index.js';
 import { weakHistories } from './consistency/testing/machines.js';
-import { modelOf, models } from './linearizable/index.js';
-import { LinearizabilityMonitor } from './linearizable/monitor.js';
+import { models } from './linearizable/index.js';
 import { checkLinearizable } from './library.js';
 import {
   counterMachine,
@@ -137,12 +136,5 @@ describe('the brief of a finding', () => {
       'register',
     );
     expect([anomalies[0]?.brief, explained[0]?.brief]).toEqual([brief, brief]);
-  });
-
-  it('names the node when a monitor finds it', () => {
-    const monitor = new LinearizabilityMonitor(modelOf('register'));
-    expect(stale.flatMap((op) => monitor.observe(op)?.brief ?? [])).toEqual([
-      'n4 returned null for k1, although 22 had been written.',
-    ]);
   });
 });

@@ -11,7 +11,6 @@ import { append, counter } from './linearizable/lists-and-counters.js';
 import { coverage } from './coverage/index.js';
 import { linearizable, modelOf, usersModelOf, type AnyModel } from './linearizable/index.js';
 import { TRANSACTION_MODELS } from './linearizable/models/index.js';
-import { withMonitor } from './linearizable/monitor.js';
 import { withLeases } from './leases/index.js';
 import { liveness } from './liveness/index.js';
 import { log } from './log/index.js';
@@ -76,10 +75,9 @@ export const checkers: Readonly<Record<string, CheckerFactory>> = {
     const model = usersModelOf(chosen.model);
     const isRegister = REGISTERS.some((name) => model === modelOf(name));
     const checker = isRegister ? withLostWrites(linearizable(chosen), chosen.init) : linearizable(chosen);
-    // The monitor follows each key by itself.
+    // Whoever reads `Checker.model` applies it to each key by itself.
     if (model.spansKeys !== undefined) return checker;
-    const monitored = withMonitor(checker, model, chosen.init);
-    return model === modelOf('owner-mutex') ? withLeases(monitored) : monitored;
+    return model === modelOf('owner-mutex') ? withLeases({ ...checker, model }) : { ...checker, model };
   },
   consistency: (options) => {
     const chosen = parsed('consistency', CONSISTENCY_OPTIONS, options);
@@ -87,8 +85,8 @@ export const checkers: Readonly<Record<string, CheckerFactory>> = {
   },
   isolation: (options) => isolation(parsed('isolation', ISOLATION_OPTIONS, options)),
   predicates: (options) => predicates(parsed('predicates', PREDICATE_OPTIONS, options).level),
-  append: without(withMonitor(withLostElements(append), modelOf('append-list'))),
-  counter: without(withMonitor(counter, modelOf('counter'))),
+  append: without({ ...withLostElements(append), model: modelOf('append-list') }),
+  counter: without({ ...counter, model: modelOf('counter') }),
   bank: (options) => bank(parsed('bank', BANK_OPTIONS, options)),
   eventual: (options) => eventual(parsed('eventual', EVENTUAL_OPTIONS, options)),
   lost: without(lost),

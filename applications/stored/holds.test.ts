@@ -29,7 +29,7 @@ describe('a run that has failed only at holds', () => {
     const plan = await replay(tests);
     expect(plan).toMatchObject({ tests: ['stock', 'cart'], nemeses: [], timeMs: 0 });
     expect(plan.stepping).toMatchObject({ holds: [STOCK, CART], isAll: true, hasFaults: true });
-    for (const field of ['rounds', 'stopsEarly', 'timing'])
+    for (const field of ['rounds', 'checksDuringLoad', 'timing'])
       expect([field in PLAN, field in plan]).toEqual([true, false]);
     expect(planSchema.parse(plan)).toEqual(plan);
     const { test } = await openTarget(plan);

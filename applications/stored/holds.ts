@@ -21,11 +21,13 @@ const OF_LOAD_AND_FAULTS: readonly string[] = [
   'admin',
   'burst',
   'calmMs',
+  'checksDuringLoad',
   'families',
   'faultLengthMs',
   'finding',
   'keepsLastWrites',
   'leastTimeMs',
+  'mayRunLonger',
   'namesNemeses',
   'paces',
   'parallel',
@@ -35,7 +37,6 @@ const OF_LOAD_AND_FAULTS: readonly string[] = [
   'schedule',
   'script',
   'sequences',
-  'stopsEarly',
   'timing',
 ] satisfies readonly (keyof StoredPlan)[];
 

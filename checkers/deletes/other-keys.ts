@@ -1,4 +1,4 @@
-import { History, isDoomed, withoutKeys, type Checker, type HistoryMonitor } from '../../src/internal.js';
+import { History, isDoomed, withoutKeys, type Checker } from '../../src/internal.js';
 
 /** Several checkers usually ask for the same history. */
 const REMAINDERS = new WeakMap<History, History>();
@@ -8,7 +8,6 @@ export function onOtherKeys(checker: Checker): Checker {
   // A plug-in's checker may be an instance of a class, whose methods and getters a spread would lose.
   const { name, description, judges } = checker;
   const stands = checker.stands?.bind(checker);
-  const monitor = checker.monitor?.bind(checker);
   const awaits = checker.awaits?.bind(checker);
   return {
     ...checker,
@@ -17,7 +16,6 @@ export function onOtherKeys(checker: Checker): Checker {
     judges,
     ...(stands && { stands }),
     check: (history, context) => checker.check(remainderOf(history), context),
-    ...(monitor && { monitor: (context) => skippingDoomed(monitor(context)) }),
     ...(awaits && { awaits: (history, context) => awaits(remainderOf(history), context) }),
   };
 }
@@ -27,16 +25,4 @@ function remainderOf(history: History): History {
   const remainder = REMAINDERS.get(history) ?? History.ofTable(withoutKeys(history.table, isDoomed));
   REMAINDERS.set(history, remainder);
   return remainder;
-}
-
-function skippingDoomed(monitor: HistoryMonitor): HistoryMonitor {
-  return {
-    observe: (op) => (isDoomed(op.key) ? undefined : monitor.observe(op)),
-    get provenAt() {
-      return monitor.provenAt;
-    },
-    get unfollowed() {
-      return monitor.unfollowed;
-    },
-  };
 }

@@ -32,10 +32,6 @@ describe('the checker isolation', () => {
     expect([await verdict('serializable'), await verdict('strong-session-serializable')]).toEqual([true, false]);
   });
 
-  it('has a monitor only at the strict level', () => {
-    expect(ISOLATION_LEVELS.filter((level) => checker(level).monitor !== undefined)).toEqual(['strict-serializable']);
-  });
-
   it('searches a run with repeated values at the strict level, which can only prove the others', async () => {
     const check = (level: IsolationLevel) => checker(level, 'multi-register').check(History.from(REPEATED), CONTEXT);
     expect(await check('strict-serializable')).toMatchObject({ valid: true });

@@ -1,7 +1,6 @@
 import { pairFaults, type Checker, type CheckResult, type FaultlineError } from '../../src/internal.js';
 import { checkHistory } from '../check-history.js';
 import { modelOf, type TransactionModel } from '../linearizable/models/index.js';
-import { withMonitor } from '../linearizable/monitor.js';
 import { withoutLosses } from '../lost/symptoms.js';
 import { budgetOf, within } from '../shared/budget.js';
 import { runAsync } from '../shared/stages.js';
@@ -17,9 +16,9 @@ export interface IsolationOptions {
   readonly init?: unknown;
 }
 
-/** Checks that the transactions of a run keep a level. Only the strict level can be monitored. */
+/** Checks that the transactions of a run keep a level. */
 export function isolation({ model, level, init }: IsolationOptions): Checker {
-  const checker: Checker = {
+  return {
     name: 'isolation',
     description: `Transactions satisfy the promised isolation level (${level}). ${LEVEL_SENTENCES[level]}`,
     judges: 'safety',
@@ -42,5 +41,4 @@ export function isolation({ model, level, init }: IsolationOptions): Checker {
       return within(budgetOf(options), () => withoutLosses(result, history)) ?? result;
     },
   };
-  return level === STRICT ? withMonitor(checker, modelOf(model), init) : checker;
 }

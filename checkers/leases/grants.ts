@@ -5,7 +5,7 @@ import { canonical, NS_PER_MS, type Op, type Operation } from '../../src/interna
 const DRIFT = { share: 0.01, ms: 2 };
 
 /** A renewal promises its owner the same as a new grant would. */
-export const GRANTING: readonly string[] = ['acquire', 'renew'];
+const GRANTING: readonly string[] = ['acquire', 'renew'];
 
 /** A successful acquire or renewal. */
 export interface Grant extends Operation {

@@ -9,18 +9,12 @@ import {
   type Checker,
   type CheckResult,
   type History,
-  type HistoryMonitor,
-  type Key,
-  type Op,
-  type Operation,
 } from '../../src/internal.js';
 import { showProcess, showValue } from '../shared/words.js';
-import { ageMsOf, GRANTING, grantsOf, isRenewal, overlapsIn, type Grant, type Overlap } from './grants.js';
+import { ageMsOf, grantsOf, isRenewal, overlapsIn, type Grant, type Overlap } from './grants.js';
 
 /** No lease is this short, so a second grant within this time has another cause. */
 const SHORTEST_LEASE_MS = 100;
-/** The monitor forgets older locks, which the workload has long replaced. */
-const KEPT_LOCKS = 5000;
 
 /** Makes the checker of locks with owners respect `leaseMs`, and suggest it if a lease would explain its findings. */
 export function withLeases(checker: Checker): Checker {
@@ -33,10 +27,6 @@ export function withLeases(checker: Checker): Checker {
       const advice = isRun && result.valid === false ? leaseAdvice(history) : undefined;
       if (advice === undefined) return result;
       return { ...result, anomalies: result.anomalies.map((anomaly) => ({ ...anomaly, advice })) };
-    },
-    monitor(context) {
-      const usual = context.leaseMs === undefined ? checker.monitor?.(context) : undefined;
-      return usual ?? new LeaseMonitor(context.leaseMs ?? Infinity);
     },
   };
 }
@@ -97,34 +87,4 @@ function leaseAdvice(history: History): string | undefined {
     `A lease of up to ${formatDuration(Math.floor(leaseMs))} would explain this. ` +
     'If the lock is meant to expire, set leaseMs in the client file or adapter.'
   );
-}
-
-/** Looks at a lock's calls whenever it is granted. The workload replaces its locks, so each has few calls. */
-class LeaseMonitor implements HistoryMonitor {
-  /** The calls on each lock that have not failed, by their invocation. */
-  readonly #locks = new Map<Key | undefined, Map<Op, Operation>>();
-  readonly #open = new Map<Op['process'], Op>();
-
-  constructor(private readonly leaseMs: number) {}
-
-  observe(event: Op): Anomaly | undefined {
-    const { process, key, type, f } = event;
-    if (typeof process !== 'number') return undefined;
-    const calls = this.#locks.get(key) ?? new Map<Op, Operation>();
-    this.#locks.set(key, calls);
-    if (this.#locks.size > KEPT_LOCKS) this.#locks.delete(this.#locks.keys().next().value);
-    if (type === 'invoke') {
-      this.#open.set(process, event);
-      calls.set(event, { invoke: event });
-      return undefined;
-    }
-    const invoke = this.#open.get(process);
-    if (invoke === undefined) return undefined;
-    this.#open.delete(process);
-    if (type === 'fail') calls.delete(invoke);
-    else calls.set(invoke, { invoke, completion: event });
-    if (!GRANTING.includes(f) || type !== 'ok') return undefined;
-    const [overlap] = overlapsIn(grantsOf([...calls.values()]), this.leaseMs);
-    return overlap && anomalyOf(overlap, this.leaseMs);
-  }
 }

@@ -42,8 +42,10 @@ describe('a lock with a lease of 2 s', () => {
     ['and then renewed for its old owner', false, { ...FIRST, ...granted(2, 2000), 2100: '1 renew 1', 2101: '1 ok 1' }],
   ])('is granted again %s, and valid is %s', async (_, valid, timeline) => {
     expect((await check(timeline, 2000)).valid).toBe(valid);
-    const monitor = checker.monitor?.({ leaseMs: 2000 });
-    expect(eventsOf(timeline).every((event) => monitor?.observe(event) === undefined)).toBe(valid);
+    // The check during the load sees each beginning of the history.
+    const events = eventsOf(timeline);
+    const early = events.map((_, i) => checker.check(History.from(events.slice(0, i + 1)), { ...RUN, leaseMs: 2000 }));
+    expect((await Promise.all(early)).every((result) => result.valid === true)).toBe(valid);
   });
 
   it('says how old the lease was', async () => {

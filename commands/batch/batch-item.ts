@@ -19,6 +19,7 @@ import { replayCommand, shortPath, type FinishedRun } from '../../runner/run/rep
 import { CHUNK_RUNS, chunkSeed, chunksOf, type Chunk } from '../search/chunks.js';
 import type { CliContext } from '../../runner/shared/context.js';
 import { defined } from '../../runner/shared/defined.js';
+import { isCheckedDuringLoad } from '../../runner/store/checked-load.js';
 import { hasFailedOnlyAtHolds } from '../../runner/store/failed-holds.js';
 import { runFindings } from '../../runner/store/run-findings.js';
 import { playedFaults, type RunRow } from '../../runner/store/run-row.js';
@@ -177,7 +178,7 @@ export function partsOfRun(request: ItemsRequest, count: number): readonly Plann
 
 /** A load that ends at its first violation must go on until it has the expected one. */
 function lookingFor(finding: string, plan: StoredPlan): StoredPlan {
-  return plan.stopsEarly === true ? { ...plan, finding } : plan;
+  return isCheckedDuringLoad(plan) ? { ...plan, finding } : plan;
 }
 
 export function runName(name: string, index: number, count: number): string {

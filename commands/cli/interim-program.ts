@@ -15,7 +15,7 @@ async function serve(): Promise<void> {
   const judge = new RunningJudge(await openOutline(plan), plan);
   parentPort?.on('message', ({ events, isAudited }: InterimRequest) => {
     for (const text of events) judge.observe(parseJson(text) as Op);
-    if (isAudited !== undefined) void judge.check(isAudited).then((violation) => parentPort?.postMessage(violation));
+    if (isAudited !== undefined) void judge.check(isAudited).then((findings) => parentPort?.postMessage(findings));
   });
 }
 

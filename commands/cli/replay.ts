@@ -184,7 +184,7 @@ async function withRecordedFaults(plan: StoredPlan, { folder, results }: Origina
   if (plan.rounds !== undefined) return { ...withPinnedPoints(plan, history), origin: folder.dir };
   // A load without --time goes on beyond its usual length while faults are owed.
   const lastMs = faults.reduce((most, { untilMs }) => Math.max(most, Math.ceil(untilMs)), 0);
-  const timeMs = plan.stopsEarly === true ? Math.max(plan.timeMs, lastMs) : plan.timeMs;
+  const timeMs = plan.mayRunLonger === true ? Math.max(plan.timeMs, lastMs) : plan.timeMs;
   return { ...plan, timeMs, script: { ...plan.script, faults }, origin: folder.dir };
 }
 

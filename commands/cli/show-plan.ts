@@ -14,6 +14,7 @@ import { usesClockFile } from '../../runner/run/plan/obstacles.js';
 import { usesLayer } from '../../runner/run/plan/power.js';
 import { buildRun, clusterNeeds, type RunParts } from '../../runner/run/record/provision.js';
 import type { Target } from '../../runner/run/target.js';
+import { isCheckedDuringLoad } from '../../runner/store/checked-load.js';
 import { assumedElectionMs, expectedLoadMs } from '../../runner/store/round-length.js';
 import { instancesOf, type StoredPlan } from '../../runner/store/schema.js';
 import { isOpenEnded, loadLimitMs } from '../../runner/store/timing.js';
@@ -53,8 +54,9 @@ function warningLines(plan: StoredPlan): readonly string[] {
   return shortLoad === undefined ? [] : [`Warning: ${shortLoad}.`, ''];
 }
 
-function earlyEndLines({ test }: Target, { stopsEarly, calmMs, burst }: StoredPlan): readonly string[] {
-  if (stopsEarly !== true || !test.endsAtViolation)
+function earlyEndLines({ test }: Target, plan: StoredPlan): readonly string[] {
+  const { calmMs, burst } = plan;
+  if (!isCheckedDuringLoad(plan) || !test.endsAtViolation)
     return calmMs === undefined ? [] : [`The first ${formatDuration(calmMs)} have no faults.`, ''];
   const calm = calmMs === undefined ? '' : ` Its first ${formatDuration(calmMs)} have no faults.`;
   const rate = burst === undefined ? '' : ` It begins at ${burst.rate} operations a second.`;

@@ -48,12 +48,11 @@ it('draws one line for the runs of a command, although their rounds differ in le
 });
 
 it('never puts runs outside a suite on one line if they were planned with different lengths', async () => {
-  const endedEarly = { event: 1, message: '' };
   const page = await trendsAfter(
     [5000, 20],
     [5000, 21],
     [30_000, 9, { interrupted: true }],
-    [30_000, 9, { verdict: 'invalid', endedEarly }],
+    [30_000, 9, { verdict: 'invalid', shortenedToMs: 1000 }],
   );
   expect(page.match(/(?<=<h3>)[^<]+/g)).toEqual(['2 runs of 5 s', '5 runs of 30 s']);
   expect(page).toContain('leave out 2 runs');

@@ -37,12 +37,9 @@ describe('checking a run', () => {
     expect(askedPromise('fifo+exactly-once', 'queue')).toBe('exactly-once+fifo');
   });
 
-  it('rejects a promise that cannot be checked for the workload or during the run', () => {
+  it('rejects a promise that cannot be checked for the workload', () => {
     expect(() => plan({ option: ['reads=stale'], workload: 'append' })).toThrow(
       /--workload append: .* only sequential consistency/,
-    );
-    expect(() => plan({ option: ['reads=stale'], failFast: true })).toThrow(
-      /--fail-fast cannot detect violations of sequential consistency/,
     );
   });
 

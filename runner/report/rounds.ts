@@ -25,8 +25,7 @@ export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }:
 
 /** Says why the load ended before its time, if it did. */
 export function earlyEndText(results: StoredResults): string | undefined {
-  const { endedEarly, rounds } = results;
-  if (endedEarly !== undefined) return `Ended early by --fail-fast, at event #${endedEarly.event}.`;
+  const { rounds } = results;
   const loadMs = results.shortenedToMs ?? (rounds?.shortened && rounds.loadMs);
   if (loadMs === undefined) return undefined;
   const length = loadWords(loadMs, results.shortenedLoadBeganMs);

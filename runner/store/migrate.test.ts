@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { answerOf } from '../report/answer.js';
+import { earlyEndText } from '../report/rounds.js';
 import { syntheticRun } from '../report/testing/synthetic-run.js';
 import { familiesOf } from './families.js';
 import { FILES, RunFolder } from './run-folder.js';
@@ -25,6 +26,12 @@ function stored(plan: object, results: object = RESULTS): RunFolder {
   folder.writeJson(FILES.results, results);
   return folder;
 }
+
+it('the results of a run that a monitor of --fail-fast ended still say that it ended early', () => {
+  const results = stored(PLAN, { ...RESULTS, durationMs: 7000, endedEarly: { event: 3, message: 'read 2' } }).results();
+  expect(results).toEqual({ ...RESULTS, durationMs: 7000, shortenedToMs: 7000 });
+  expect(earlyEndText(results)).toMatch(/^The test stopped after 7.* because it found a violation/);
+});
 
 describe('a stored plan', () => {
   const planWith = (fields: object) => stored({ ...OLD_PLAN, ...fields }).plan();
@@ -49,6 +56,14 @@ describe('a stored plan', () => {
   ])('learns whose the nodes of %s with %j are', (cluster, deployment, processes, data) => {
     const deployed = { name: 'db', deployment, instances: [], spared: [] };
     expect(planWith({ cluster, deployed }).ownership).toEqual({ processes, data });
+  });
+
+  it('that stopped early is checked during its load, and may run longer', () => {
+    expect(stored({ ...PLAN, stopsEarly: true }).plan()).toEqual({
+      ...PLAN,
+      checksDuringLoad: true,
+      mayRunLonger: true,
+    });
   });
 
   it('gets the traits of its built-in nemeses, and none for those of a plug-in', () => {

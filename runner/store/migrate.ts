@@ -21,6 +21,8 @@ export const planFileSchema = planSchema.extend({
   rounds: roundsSchema.exactOptional(),
   /** Before 0.34, `rounds` was always a plain list, and these were played in each shard. */
   shardRounds: roundsSchema.exactOptional(),
+  /** This stood for both `checksDuringLoad` and `mayRunLonger`. */
+  stopsEarly: z.literal(true).exactOptional(),
 });
 type PlanFile = z.infer<typeof planFileSchema>;
 
@@ -30,7 +32,11 @@ export const resultsFileSchema = z.preprocess(
     if (isRecord(json) && Array.isArray(json['checkers'])) json['checkers'].forEach(dropMisshapenFields);
     return json;
   },
-  resultsSchema.extend({ livenessBoundMs: resultsSchema.shape.livenessBoundMs.exactOptional() }),
+  resultsSchema.extend({
+    livenessBoundMs: resultsSchema.shape.livenessBoundMs.exactOptional(),
+    /** --fail-fast once had a check of its own, and stored the event at which that ended the load. */
+    endedEarly: z.object({ event: z.int(), message: z.string() }).exactOptional(),
+  }),
 );
 type ResultsFile = z.infer<typeof resultsFileSchema>;
 
@@ -54,11 +60,12 @@ const DISPENSABLE = new RegExp(
 );
 
 /** Today's form of a plan. One of today is returned as it is. */
-export function currentPlan({ shardRounds, ...plan }: PlanFile): StoredPlan {
+export function currentPlan({ shardRounds, stopsEarly, ...plan }: PlanFile): StoredPlan {
   return {
     ...plan,
     ownership: plan.ownership ?? ownershipByName(plan),
     nemesisTraits: plan.nemesisTraits ?? traitsByName(plan),
+    ...(stopsEarly && { checksDuringLoad: true, mayRunLonger: true }),
     ...(shardRounds && withShardFamilies(plan, shardRounds)),
   };
 }
@@ -67,7 +74,8 @@ export function currentPlan({ shardRounds, ...plan }: PlanFile): StoredPlan {
  * Today's form of a run's results. Those without `livenessBoundMs` kept it and the extent of a violation in their
  * checkers' `details`. `plan` is called only if no checker has the bound.
  */
-export function currentResults(results: ResultsFile, plan: () => StoredPlan): StoredResults {
+export function currentResults(file: ResultsFile, plan: () => StoredPlan): StoredResults {
+  const results = withShortenedLoad(file);
   const { checkers, livenessBoundMs } = results;
   if (livenessBoundMs !== undefined) return { ...results, livenessBoundMs };
   const boundMs = checkers.find(({ name }) => name === 'liveness')?.details?.['boundMs'];
@@ -126,6 +134,12 @@ function withShardFamilies({ rounds = [], timeMs, leastTimeMs }: PlanFile, shard
     families: [reported, hidden],
     rounds: [...rounds, ...owedIn(reported, shardRounds), ...owedIn(hidden, shardRounds.map(forHiddenShard))],
   };
+}
+
+/** Only rounds stored the length of such a load. The length of the whole run is the nearest that the others have. */
+function withShortenedLoad({ endedEarly, ...results }: ResultsFile): Omit<ResultsFile, 'endedEarly'> {
+  if (endedEarly === undefined) return results;
+  return { shortenedToMs: results.rounds?.loadMs ?? results.durationMs, ...results };
 }
 
 function withExtents(checkers: readonly StoredChecker[]): StoredChecker[] {

@@ -173,6 +173,6 @@ function startedOf(dir: string): string {
 }
 
 /** Whether a violation ended the load, so that its length says nothing about the plan. */
-export function hasEndedEarly({ endedEarly, shortenedToMs, rounds }: Partial<StoredResults>): boolean {
-  return endedEarly !== undefined || shortenedToMs !== undefined || rounds?.shortened === true;
+export function hasEndedEarly({ shortenedToMs, rounds }: Partial<StoredResults>): boolean {
+  return shortenedToMs !== undefined || rounds?.shortened === true;
 }

@@ -175,8 +175,10 @@ export const planSchema = z.object({
   maxOperations: z.int().exactOptional(),
   /** Set if `callTimeoutMs` is only the workload's default, which grows if the trial finds the system slow. */
   adaptsTimeout: z.literal(true).exactOptional(),
-  /** Whether the history is checked during the load, which a violation then ends. */
-  stopsEarly: z.literal(true).exactOptional(),
+  /** Set if the history is checked during the load, which a finding then ends. `failFast` has that effect too. */
+  checksDuringLoad: z.literal(true).exactOptional(),
+  /** Set for real nodes without --time: the load may outlast `timeMs` while faults are owed or it has tried little. */
+  mayRunLonger: z.literal(true).exactOptional(),
   /** The kind of violation that a suite expects. No other kind ends the load. */
   finding: z.string().exactOptional(),
   /** Set if the calls of an application are stepped at its databases, before the time of the load begins. */
@@ -380,8 +382,6 @@ export const resultsSchema = z.object({
   zeroWallMs: z.number().exactOptional(),
   /** Set if the machine was overloaded during the recovery, and still was after the nodes had been removed. */
   wasBusyWithoutNodes: z.literal(true).exactOptional(),
-  /** Set if the run ended early because this event proved a violation. */
-  endedEarly: z.object({ event: z.int(), message: z.string() }).exactOptional(),
   /** The length of the load in milliseconds, if a check during the run found a violation and ended it. */
   shortenedToMs: z.number().exactOptional(),
   /** When that load began, in milliseconds since the run's time zero. */

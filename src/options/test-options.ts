@@ -432,9 +432,9 @@ export const TEST_OPTIONS = {
   failFast: {
     flag: '--fail-fast',
     group: 'Several runs and CI',
-    help: 'end a run soon after a linearizability violation; with --runs, stop after the first run that is not valid',
+    help: 'end a run at its first new finding of any kind; with --runs, stop after the first run that is not valid',
     ...SWITCH,
-    suiteHelp: 'end a run soon after a linearizability violation',
+    suiteHelp: 'end a run at its first new finding of any kind',
     plan: planField('failFast', z.boolean().exactOptional(), false),
   },
   known: {

@@ -270,19 +270,6 @@ export interface CheckContext {
   readonly models?: readonly SequentialModel<unknown>[];
 }
 
-/** Checks a history event by event during the run. */
-export interface HistoryMonitor {
-  /**
-   * Processes the next event. Returns an anomaly only if the history so far proves it, whatever happens later. When in
-   * doubt, returns undefined.
-   */
-  observe(op: Op): Anomaly | undefined;
-  /** Index of the event that proved the anomaly, for a monitor that reports late. Default: the event just observed. */
-  readonly provenAt?: number | undefined;
-  /** Describes anything that the monitor has been unable to check so far. */
-  readonly unfollowed?: string | undefined;
-}
-
 /** Checks a stored history. A checker must be deterministic, do no I/O, and use the clock only for its time limit. */
 export interface Checker {
   readonly name: string;
@@ -307,11 +294,6 @@ export interface Checker {
   readonly independentKeys?: boolean;
   /** Set if some violations show only in a final phase. Runs then look for them by audits: see `Workload.audits`. */
   readonly needsFinal?: boolean;
-  /**
-   * Creates a monitor that checks the same guarantee during a run, for --fail-fast. Whenever the monitor reports an
-   * anomaly, `check` must find that history invalid too.
-   */
-  monitor?(context: Pick<CheckContext, 'initial' | 'leaseMs'>): HistoryMonitor;
   /**
    * For a guarantee that lets nodes lag: returns a read for each key on which they have not caught up yet. After the
    * workload's final phase, the runner makes these reads at every node, marked as final, and asks again with the events

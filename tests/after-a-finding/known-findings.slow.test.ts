@@ -33,7 +33,7 @@ describe('a run with a known finding', async () => {
     expect(short.shortenedToMs).toBeLessThan(6000);
     for (const results of [whole, await earlyRun({ ...plan, failFast: true })]) {
       expect(results).toMatchObject({ verdict: 'invalid', besidesKnown: 'valid' });
-      expect(results.shortenedToMs ?? results.endedEarly).toBeUndefined();
+      expect(results.shortenedToMs).toBeUndefined();
     }
   });
 

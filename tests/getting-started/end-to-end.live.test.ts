@@ -17,7 +17,7 @@ interface Results {
   readonly kind?: string;
   readonly runId: string;
   readonly durationMs: number;
-  readonly endedEarly?: { readonly event: number };
+  readonly shortenedToMs?: number;
   readonly checkers: readonly {
     readonly name: string;
     readonly valid: unknown;
@@ -123,16 +123,16 @@ describe('faultline test on real processes', () => {
       );
       expect(exitCode, stderr).toBe(1);
       expect(processesOf('fail-fast')).toEqual([]);
-      const { endedEarly, verdict, kind, durationMs, checkers } = readResults('fail-fast');
+      const { shortenedToMs, verdict, kind, durationMs, checkers } = readResults('fail-fast');
       expect({ verdict, kind }).toEqual({ verdict: 'invalid', kind: 'safety' });
       expect(durationMs).toBeLessThan(60_000);
-      expect(stderr).toContain(`at event #${endedEarly?.event}`);
+      expect(stderr).toContain('because it found a violation');
       expect(checkers.find(({ name }) => name === 'linearizable')?.valid).toBe(false);
       const events = readFileSync(join(latest('fail-fast'), 'history.ndjson'), 'utf8')
         .trimEnd()
         .split('\n')
         .map((line) => JSON.parse(line) as { process: unknown; f: string; value: unknown });
-      // The final check shows the simplest proof, which can be a later one. This event completes the first.
+      // The history was invalid already when the load was ended.
       const checkUpTo = async (last: number) => {
         const path = join(results, `up-to-${last}.ndjson`);
         writeFileSync(
@@ -144,16 +144,13 @@ describe('faultline test on real processes', () => {
         );
         return (await faultline(['check', path, '--model', 'cas-register'])).exitCode;
       };
-      expect(await checkUpTo(endedEarly?.event ?? 0)).toBe(1);
-      expect([0, 2]).toContain(await checkUpTo((endedEarly?.event ?? 0) - 1));
-      const next = events.slice((endedEarly?.event ?? 0) + 1).slice(0, 300);
-      expect(next.find(({ f }) => f === 'fail-fast')).toMatchObject({ process: 'runner', value: endedEarly });
+      expect(await checkUpTo(events.findIndex(({ f }) => f === 'violated'))).toBe(1);
       expect(
         events.filter(({ process, f }) => process === 'runner' && f === 'phase').map(({ value }) => value),
       ).toEqual(['load', 'heal', 'final', 'done']);
       const again = await faultline(['check', latest('fail-fast'), '--json']);
       expect(again.exitCode).toBe(1);
-      expect((JSON.parse(again.stdout) as Results).endedEarly).toEqual(endedEarly);
+      expect((JSON.parse(again.stdout) as Results).shortenedToMs).toEqual(shortenedToMs);
     },
   );
 

@@ -127,7 +127,7 @@ describe.each(SCHEDULES)('audits between %s', (schedule, options) => {
     'give way to a shortage at the first %s, after which the run ends as usual',
     async (f) => {
       let hasBegun = false;
-      const interim = { observe: (op: Op) => void (hasBegun ||= op.f === f), check: async () => undefined };
+      const interim = { observe: (op: Op) => void (hasBegun ||= op.f === f), check: async () => [] };
       const room = { shortage: () => (hasBegun ? ('disk' as const) : undefined) };
       const run = await runOn(lists(200), false, planOf('append', 'eventual'), { interim, room });
       expect(safetyOf(run)).toEqual(new Set([true]));

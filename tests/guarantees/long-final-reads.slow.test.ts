@@ -32,7 +32,7 @@ async function play(readMs: number, brokenKey?: string) {
   const run = await earlyRun({ ...plan, concurrency: 1 }, ({ system, workload }): Partial<RunParts> => ({
     system: slow(system, readMs, brokenKey),
     workload: { ...workload, generator: () => writes },
-    interim: { observe: () => undefined, check: async () => undefined },
+    interim: { observe: () => undefined, check: async () => [] },
   }));
   const phaseMs = (phase: string): number => run.msOf(({ f, value }) => f === 'phase' && value === phase);
   const unread = run.checkers.find(({ name }) => name === 'final-reads');

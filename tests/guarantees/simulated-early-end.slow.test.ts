@@ -3,7 +3,7 @@ import { lagCheckers } from '../../runner/run/judge/lag-advice.js';
 import { CALM_MS } from '../../runner/store/timing.js';
 import { NS_PER_MS, type Client, type Op, type Run, type System } from '../../src/internal.js';
 import { earlyPlan, earlyRun } from '../support/early-runs.js';
-import { OWN_TRAITS, planRun } from '../support/implied-target.js';
+import { OWN_TRAITS, planRun, runInMemory } from '../support/implied-target.js';
 
 const ROUNDS = { schedule: ['depose'], faultLength: 1000 };
 const INDEPENDENT = { schedule: ['independent'], nemesis: ['partition', 'pause'], time: 30_000 };
@@ -32,13 +32,13 @@ function forgetful(system: System, fromMs: number): System {
 describe('the plan', () => {
   it('of a real run begins calmly, and ends early only without --time', () => {
     const plan = (options: object) => planRun({ links: 'relays', ...options }, 1, 0);
-    expect(plan({})).toMatchObject({ stopsEarly: true, calmMs: CALM_MS });
+    expect(plan({})).toMatchObject({ checksDuringLoad: true, mayRunLonger: true, calmMs: CALM_MS });
     expect(plan({ nemesis: ['none'] })).not.toHaveProperty('calmMs');
-    expect(plan({ nemesis: ['none'] })).toHaveProperty('stopsEarly', true);
-    expect(plan({ time: 30_000 })).not.toHaveProperty('stopsEarly');
+    expect(plan({ nemesis: ['none'] })).toHaveProperty('checksDuringLoad', true);
+    expect(plan({ time: 30_000 })).not.toHaveProperty('checksDuringLoad');
     expect([600_000, 30_000, 8000].map((time) => plan({ time }).calmMs)).toEqual([CALM_MS, CALM_MS, 800]);
     expect(plan({ time: 12_000, faultLength: 10_000 })).not.toHaveProperty('calmMs');
-    expect(planRun({ cluster: 'sim' }, 1, 0)).not.toHaveProperty('stopsEarly');
+    expect(planRun({ cluster: 'sim' }, 1, 0)).not.toHaveProperty('checksDuringLoad');
   });
 
   it('has a command without --time, so that a repeat ends early too', () => {
@@ -119,16 +119,32 @@ describe('after a violation', () => {
 
   it('--fail-fast makes final reads, which tell a loss from a stale read', async () => {
     const plan = planRun({ cluster: 'sim', nodes: 3, workload: ['append'], failFast: true, ...INDEPENDENT }, 1, 0);
-    const interim = { observe: () => undefined, check: async () => undefined };
-    const run = await earlyRun(plan, ({ system }) => ({ system: forgetful(system, 5000), interim }));
-    expect(run.endedEarly).toBeDefined();
+    const run = await earlyRun(plan, ({ system }) => ({ system: forgetful(system, 5000) }));
+    expect(run.shortenedToMs).toBeDefined();
     expect(run.msOf(isPhase('done'))).toBeLessThan(15_000);
     expect(run.kinds).toContain('lost-acknowledged');
   });
 });
 
+it.each(['register', 'append'])('a simulation of %s ends at the same event each time', async (workload) => {
+  const options = { cluster: 'sim', nodes: 3, bug: ['local-read'], workload: [workload], ...INDEPENDENT };
+  const plan = { ...planRun(options, 1, 0), checksDuringLoad: true } as const;
+  const { signal } = new AbortController();
+  const [first, second] = [await runInMemory(plan, signal), await runInMemory(plan, signal)];
+  expect(first.results.verdict).toBe('invalid');
+  expect(first.results.shortenedToMs).toBeLessThan(INDEPENDENT.time);
+  expect(second.ops).toEqual(first.ops);
+
+  // A search finds its seeds without the check, and then stores a failure with it.
+  const whole = await runInMemory(planRun(options, 1, 0), signal);
+  const end = first.ops.findIndex(({ f }) => f === 'proved');
+  expect(end).toBeGreaterThan(0);
+  expect(first.ops.slice(0, end)).toEqual(whole.ops.slice(0, end));
+});
+
 it('is UNKNOWN if the final check does not confirm the violation that ended the load', async () => {
-  const interim = { observe: () => undefined, check: async () => ({ summary: 'wrong', isWanted: true }) };
+  const proof = { checker: 'linearizable', finding: { kind: 'stale-read', message: 'wrong', ops: [] } };
+  const interim = { observe: () => undefined, check: async () => [{ proof, summary: 'wrong', stands: true }] };
   const run = await earlyRun(earlyPlan({ nemesis: ['none'], time: 30_000 }), () => ({ interim }));
   expect(run.verdict).toBe('unknown');
   expect(run.headline).toContain('a violation that this check does not confirm');

@@ -54,9 +54,9 @@ it('shows two leaders of a term in the console, the report and JUnit, and again 
   const junit = join(scratch, 'junit.xml');
   const { code, err } = await run(['test', ...FLAGS, '--fail-fast', '--results', scratch, '--junit', junit]);
   const folder = RunFolder.open(/stored in (.*)/.exec(err)?.[1] ?? '');
-  const { headline, endedEarly } = folder.results();
+  const { headline, shortenedToMs } = folder.results();
   expect([code, headline]).toEqual([EXIT.invalid, expect.stringMatching(/^n\d and n\d both led term 1\.$/)]);
-  expect(endedEarly?.message).toMatch(/both led term 1/);
+  expect(shortenedToMs).toBeDefined();
   expect(readFileSync(junit, 'utf8')).toContain(headline);
   for (const text of [err, readFileSync(folder.path('report.html'), 'utf8')])
     expect(text).toMatch(/\d s.*reported that it leads term 1.*\d s.*also reported that it leads term 1/s);

@@ -13,7 +13,7 @@ import { checkedParts, judgeRun, planRun, targetOf } from './implied-target.js';
 /** A plan for three simulated nodes with the fields that a real run without --time has. */
 export function earlyPlan(options: Partial<TestOptions>, seed = 1): StoredPlan {
   const plan = planRun({ cluster: 'sim', nodes: 3, rate: 50, ...options }, seed, 0);
-  return { ...plan, stopsEarly: true, calmMs: CALM_MS };
+  return { ...plan, checksDuringLoad: true, mayRunLonger: true, calmMs: CALM_MS };
 }
 
 /** `change` may replace parts of the run. It gets the history, which grows during the run. */

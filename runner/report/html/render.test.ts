@@ -84,11 +84,9 @@ describe('renderHtml', () => {
   });
 
   it('says that a run ended early only if it did', () => {
-    const early = { event: 42, message: 'read 2' };
-    expect(renderHtml({ ...parts, results: { ...parts.results, endedEarly: early } })).toContain(
-      'Ended early by --fail-fast, at event #42',
-    );
-    expect(page).not.toContain('Ended early');
+    const words = 'The test stopped after';
+    expect(renderHtml({ ...parts, results: { ...parts.results, shortenedToMs: 4200 } })).toContain(words);
+    expect(page).not.toContain(words);
   });
 
   it('shows a log without timestamps, and assigns no times to it', () => {

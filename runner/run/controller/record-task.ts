@@ -3,18 +3,21 @@ import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import { defined } from '../../shared/defined.js';
 import { unlessStalled } from '../../shared/stalls/stalls.js';
+import { isCheckedDuringLoad } from '../../store/checked-load.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { hasNewCrash } from '../judge/crashes.js';
+import { crashesIn } from '../judge/crashes.js';
+import { decide } from '../judge/decision.js';
 import { InterimThread } from '../judge/interim-thread.js';
 import { safetyCheckers, takesPartialHistories } from '../judge/interim.js';
 import { lagCheckers } from '../judge/lag-advice.js';
 import { judgeOpening } from '../judge/opening.js';
+import { SimulatedJudge } from '../judge/simulated-judge.js';
 import { termCheckers } from '../judge/term-findings.js';
 import { partsOf } from '../plan/parts.js';
 import { isBuiltInWorkload } from '../../registry/built-ins.js';
 import { plannedCheckers } from '../../registry/promised.js';
 import type { EventLog } from '../record/event-log.js';
-import type { InterimViolation, RunParts, SuspectedLag } from '../record/provision.js';
+import type { InterimFinding, RunParts, SuspectedLag } from '../record/provision.js';
 import { recordRun, type KeptRun, type RecordSinks, type RunOutcome } from '../record/record.js';
 import { RoomWatch } from '../record/room-watch.js';
 import type { Target } from '../target.js';
@@ -74,9 +77,11 @@ async function recordHere(
     ...checkedParts(target, plan),
     judgeOpening: (history) => judgeOpening(target, plan, history),
   };
-  const isChecked = plan.stopsEarly === true && safetyCheckers(target, plan).some(takesPartialHistories);
-  await using interim = isChecked ? new InterimThread(plan) : undefined;
-  const suspectedLag = suspectedLagOf(target, plan, interim);
+  const isChecked = isCheckedDuringLoad(plan) && safetyCheckers(target, plan).some(takesPartialHistories);
+  const isSimulated = parts.provider.virtual !== undefined;
+  await using thread = isChecked && !isSimulated ? new InterimThread(plan) : undefined;
+  const interim = isChecked && isSimulated ? new SimulatedJudge(target, plan) : thread;
+  const suspectedLag = suspectedLagOf(target, plan, thread);
   const { storedIn } = sinks;
   const room = storedIn === undefined ? undefined : new RoomWatch(storedIn, target.test.keepsObjects(plan));
   return await unlessStalled(() =>
@@ -84,21 +89,21 @@ async function recordHere(
   );
 }
 
-/** A simulation keeps the history of its seed, and --fail-fast does not wait. */
+/** A simulation keeps the history of its seed. */
 function suspectedLagOf(
   { traits }: Target,
   plan: StoredPlan,
   interim: InterimThread | undefined,
 ): SuspectedLag | undefined {
   const checkers = lagCheckers(plan, traits);
-  if (checkers.length === 0 || plan.world !== undefined || plan.failFast === true) return undefined;
+  if (checkers.length === 0 || plan.world !== undefined) return undefined;
   const check = (log: EventLog) => interim?.check(true) ?? checkOnThread(plan, log);
   // The final check reports whatever keeps this one from working.
-  return { checkers, isViolated: async (log) => (await check(log).catch(() => undefined)) !== undefined };
+  return { checkers, isViolated: async (log) => (await check(log).catch(() => [])).length > 0 };
 }
 
 /** A store that lags does so all the time, so the latest keys of a long run will show it. */
-async function checkOnThread(plan: StoredPlan, log: EventLog): Promise<InterimViolation | undefined> {
+async function checkOnThread(plan: StoredPlan, log: EventLog): Promise<readonly InterimFinding[]> {
   await using thread = new InterimThread(plan);
   for (const event of latestIn(log)) thread.observe(event);
   return await thread.check(true);
@@ -114,15 +119,14 @@ function latestIn(log: EventLog): readonly Op[] {
 export function checkedParts(target: Target, plan: StoredPlan): RunParts {
   const parts = partsOf(target, plan);
   const checkers = [...plannedCheckers(parts.workload, plan), ...termCheckers(plan, target.traits)];
-  // A monitor would stop at any violation, also at a known one or at one that a suite does not expect.
-  const isMonitored = plan.failFast === true && plan.finding === undefined && (plan.known ?? []).length === 0;
   const awaiting = checkers.filter((checker) => 'awaits' in checker);
   const safety = checkers.filter(({ judges }) => judges === 'safety');
   return {
     ...parts,
-    monitors: isMonitored ? checkers.flatMap((checker) => checker.monitor?.({ leaseMs: plan.leaseMs }) ?? []) : [],
     ...(awaiting.length > 0 && { awaiting }),
-    provesCrash: (log) => plan.checksCrashes === true && hasNewCrash(plan, History.from(latestIn(log))),
+    decide: (findings) => decide(findings, plan, parts.workload.parts),
+    provesCrash: (log) =>
+      plan.checksCrashes === true && decide(crashesIn(plan, History.from(latestIn(log))), plan).action === 'end',
     hasPluginWorkload: !isBuiltInWorkload(plan.workload),
     mayAudit: parts.workload.audits === true && safety.every(takesPartialHistories),
     needsAudits: safety.some(({ needsFinal }) => needsFinal === true),

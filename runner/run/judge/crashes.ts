@@ -61,11 +61,10 @@ export function crashCheckers(plan: Plan): readonly Checker[] {
   return [{ ...CRASHES, check, stands: () => true, independentKeys: true }];
 }
 
-/** Whether a part of a history has an exit that is a new finding, in a run that waits for no particular one. */
-export function hasNewCrash(plan: Plan, history: History): boolean {
-  if (plan.finding !== undefined) return false;
+/** The exits in a part of a history that are findings. */
+export function crashesIn(plan: Plan, history: History): readonly Anomaly[] {
   const { valid, anomalies } = judgeExits(plan, history);
-  return valid === false && anomalies.some((finding) => !isKnownIn(plan, finding));
+  return valid === false ? anomalies : [];
 }
 
 function judgeExits(plan: Plan, history: History): CheckResult {

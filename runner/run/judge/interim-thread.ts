@@ -7,7 +7,7 @@ import type { Op } from '../../../src/history/op.js';
 import { hasPluginOf, pluginsInUse } from '../../registry/registered.js';
 import { packageFolder } from '../../shared/package-folder.js';
 import type { StoredPlan } from '../../store/schema.js';
-import type { InterimJudge, InterimViolation } from '../record/provision.js';
+import type { InterimFinding, InterimJudge } from '../record/provision.js';
 
 /** Events are sent in batches of this size, so that no single message holds up the clients. */
 const BATCH_EVENTS = 200;
@@ -47,7 +47,7 @@ export class InterimThread implements InterimJudge, AsyncDisposable {
     if (this.#batch.length >= BATCH_EVENTS) this.#send({});
   }
 
-  check(isAudited: boolean): Promise<InterimViolation | undefined> {
+  check(isAudited: boolean): Promise<readonly InterimFinding[]> {
     const checked = this.#turn.then(() => this.#ask(isAudited));
     this.#turn = checked.catch(() => undefined);
     return checked;
@@ -57,12 +57,12 @@ export class InterimThread implements InterimJudge, AsyncDisposable {
     await this.#worker.terminate();
   }
 
-  async #ask(isAudited: boolean): Promise<InterimViolation | undefined> {
+  async #ask(isAudited: boolean): Promise<readonly InterimFinding[]> {
     const { signal } = this.#ended;
     this.#send({ isAudited });
     try {
-      const [violation] = (await once(this.#worker, 'message', { signal })) as [InterimViolation | undefined];
-      return violation;
+      const [findings] = (await once(this.#worker, 'message', { signal })) as [readonly InterimFinding[]];
+      return findings;
     } catch (error) {
       throw signal.reason ?? error;
     }

@@ -21,12 +21,12 @@ it('finds a stale read of a key that was written many checks ago', async () => {
   for (let key = 0; key < 5; key++) {
     call('write', `k${key}`, 1);
     call('write', `k${key}`, 2);
-    expect(await judge.check(false)).toBeUndefined();
+    expect(await judge.check(false)).toEqual([]);
   }
   call('read', 'k0', 2);
-  expect(await judge.check(false)).toBeUndefined();
+  expect(await judge.check(false)).toEqual([]);
   call('read', 'k1', 1);
-  expect(await judge.check(false)).toMatchObject({ isWanted: true });
+  expect(await judge.check(false)).toMatchObject([{ stands: true, proof: { finding: { key: 'k1' } } }]);
 });
 
 it('counts a write that was already open at the previous check', async () => {
@@ -34,17 +34,17 @@ it('counts a write that was already open at the previous check', async () => {
   record({ process: 1, type: 'invoke', f: 'write', key: 'k0', value: 7 });
   await judge.check(false);
   call('read', 'k0', 7);
-  expect(await judge.check(false)).toBeUndefined();
+  expect(await judge.check(false)).toEqual([]);
 });
 
 it('looks at a key without new results only after an audit', async () => {
   const { judge, call } = judged();
   call('write', 'k0', 1);
   call('read', 'k0', null);
-  expect(await judge.check(false)).toBeDefined();
+  expect(await judge.check(false)).toHaveLength(1);
   call('write', 'k1', 1);
-  expect(await judge.check(false)).toBeUndefined();
-  expect(await judge.check(true)).toBeDefined();
+  expect(await judge.check(false)).toEqual([]);
+  expect(await judge.check(true)).toHaveLength(1);
 });
 
 it('checks all keys for a promise that spans them', async () => {
@@ -55,8 +55,8 @@ it('checks all keys for a promise that spans them', async () => {
   call('read', 'y', null);
   other('invoke', 'write', 'y', 1);
   other('ok', 'write', 'y', 1);
-  expect(await judge.check(false)).toBeUndefined();
+  expect(await judge.check(false)).toEqual([]);
   other('invoke', 'read', 'x', null);
   other('ok', 'read', 'x', null);
-  expect(await judge.check(false)).toBeDefined();
+  expect(await judge.check(false)).toHaveLength(1);
 });

@@ -3,10 +3,10 @@ import { OWN_NODES } from '../../../src/control/ownership.js';
 import { USUAL_TRAITS } from '../../../src/history/harm.js';
 import { History } from '../../../src/history/history.js';
 import { EXIT } from '../../../src/errors.js';
+import { VIOLATED } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import { judgeRun } from '../../../tests/support/implied-target.js';
 import { answerOf } from '../../report/answer.js';
-import { earlyEndNote } from '../record/fail-fast.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
 import { exitCodeOf } from './judge.js';
 
@@ -29,11 +29,10 @@ const PLAN: StoredPlan = {
   callTimeoutMs: 1000,
   livenessBoundMs: 1000,
   keepData: false,
-  failFast: true,
   command: '',
 };
 
-/** Checks a history that writes and reads a register and ends with the runner's note of a violation. */
+/** Checks a history that writes and reads a register. With `failFast`, the runner then notes a violation. */
 async function judged(
   seen: number,
   over: Partial<StoredPlan> = {},
@@ -46,7 +45,7 @@ async function judged(
     ...faults,
     { ...client, type: 'invoke', f: 'read', value: null },
     { ...client, type: 'ok', f: 'read', value: seen },
-    { process: 'runner', type: 'info', ...earlyEndNote({ event: 3, message: 'read 2' }) },
+    ...(over.failFast === true ? [{ process: 'runner', type: 'info', f: VIOLATED, value: 'read 2' } as const] : []),
   ];
   const ops = events.map((op, index): Op => ({ ...op, index, time: index }));
   const outcome = { nodes: [], troubles: [], interrupted: false };
@@ -97,25 +96,14 @@ describe('the headline of a valid run', () => {
 
 describe('a run that ended early', () => {
   it('is invalid if the final check agrees', async () => {
-    const results = await judged(2);
-    expect(results).toMatchObject({
-      verdict: 'invalid',
-      kind: 'safety',
-      endedEarly: { event: 3, message: 'read 2' },
-      troubles: [],
-    });
+    const results = await judged(2, { failFast: true });
+    expect(results).toMatchObject({ verdict: 'invalid', kind: 'safety', shortenedToMs: 0, troubles: [] });
     expect(exitCodeOf(results)).toBe(EXIT.invalid);
   });
 
-  it('reports a bug in faultline if the final check finds nothing', async () => {
-    const results = await judged(1);
-    expect(results.troubles).toEqual([expect.stringMatching(/BUG IN FAULTLINE.*#3/)]);
-    expect(exitCodeOf(results)).toBe(EXIT.crash);
+  it('is unknown if the final check finds nothing', async () => {
+    const results = await judged(1, { failFast: true, progress: false });
+    expect(results.troubles).toEqual([expect.stringContaining('a violation that this check does not confirm')]);
+    expect(exitCodeOf(results)).toBe(EXIT.unknown);
   });
-});
-
-it('does not hold what a monitor found against a weaker promise', async () => {
-  const results = await judged(1, { promise: 'sequential' });
-  expect(results.troubles).toEqual([]);
-  expect(exitCodeOf(results)).not.toBe(EXIT.crash);
 });

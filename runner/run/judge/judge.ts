@@ -19,10 +19,10 @@ import { DEFAULT_LIMITS, outOfTime, type JudgeLimits } from '../../registry/mode
 import { isDelivery } from '../../registry/promises.js';
 import { defined } from '../../shared/defined.js';
 import { resultAnswer } from '../../shared/result-answer.js';
+import { isCheckedDuringLoad } from '../../store/checked-load.js';
 import { instancesOf, type Plan, type StoredChecker, type StoredResults } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { plannedCheckers } from '../../registry/promised.js';
-import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';
 import type { Proof } from '../record/provision.js';
 import type { RunOutcome } from '../record/record.js';
@@ -57,7 +57,7 @@ import { unlessMembersMissing } from './unrestored-members.js';
 import { namesInData } from './names-in-data.js';
 
 const SHORTENED_IN_VAIN =
-  'the load ended early for a violation that this check does not confirm; set --time to run the whole load';
+  'the load ended early for a violation that this check does not confirm; --time without --fail-fast runs it all';
 
 /** Facts about a run that are not in its history. */
 export type RunFacts = RunOutcome &
@@ -70,8 +70,6 @@ interface Checked extends Pick<Evidence, 'faultFree' | 'cleanStart' | 'onlyLags'
   readonly history: AnalyzedHistory;
   readonly judgement: Judgement;
   readonly livenessBoundMs: number;
-  /** Set if --fail-fast ended the run. */
-  readonly endedEarly: EarlyEnd | undefined;
 }
 
 /**
@@ -148,9 +146,7 @@ async function runCheckers(
   const mayBeFaultFree = isViolated && workload.choosesExamples !== true;
   const led = mayBeFaultFree ? await preferFaultFree(judged, promised, history, context) : { judgement: judged };
   const onlyLags = isViolated && (await isExplainedByLag(plan, traits, paired, context));
-  // If a stored run is judged by a weaker promise, what its monitor found need not be a violation.
-  const endedEarly = promised.some((checker) => checker.monitor !== undefined) ? earlyEndOf(notes) : undefined;
-  return { ...led, history, onlyLags, livenessBoundMs: context.livenessBoundMs, endedEarly };
+  return { ...led, history, onlyLags, livenessBoundMs: context.livenessBoundMs };
 }
 
 /** The check during the load leaves these out, so that a flaw of a watch does not end the search for lost data. */
@@ -200,7 +196,7 @@ function resultsOf(
   { traits, test }: TargetOutline,
   plan: Plan,
   facts: RunFacts,
-  { history, judgement, livenessBoundMs, endedEarly }: Checked,
+  { history, judgement, livenessBoundMs }: Checked,
   deadline: Deadline | undefined,
 ): Omit<Evidence['results'], 'checkMs'> {
   const { notes, recorded } = history;
@@ -216,7 +212,7 @@ function resultsOf(
   return {
     format: 1,
     runId: facts.runId,
-    verdict: verdictOf(judgement, goneIn(notes) !== undefined, plan.stopsEarly === true && isShortInVain),
+    verdict: verdictOf(judgement, goneIn(notes) !== undefined, isCheckedDuringLoad(plan) && isShortInVain),
     ...defined({ kind: judgement.kind }),
     checkers: judgement.outcomes.map(storedChecker),
     operations: operationCounts(recorded),
@@ -237,13 +233,12 @@ function resultsOf(
       ...facts.troubles,
       ...shortageWarnings(history.notes, plan),
       ...missedRateWarnings(plan, test.workload(plan.workload), history),
-      ...checkWarnings(judgement, recorded, endedEarly, isShortInVain),
+      ...checkWarnings(judgement, recorded, isShortInVain),
     ],
     interrupted: facts.interrupted,
     ...defined({
       zeroWallMs: facts.zeroWallMs,
       wasBusyWithoutNodes: facts.wasBusyWithoutNodes,
-      endedEarly,
       shortenedToMs,
       shortenedLoadBeganMs: shortenedToMs === undefined ? undefined : loadBeganMs(notes),
       shortage: shortageIn(history.notes)?.resource,
@@ -253,16 +248,10 @@ function resultsOf(
 }
 
 /** The warnings that arise from checking a run, as opposed to recording it. */
-function checkWarnings(
-  judgement: Judgement,
-  history: History,
-  endedEarly: EarlyEnd | undefined,
-  isShortInVain: boolean,
-): readonly string[] {
+function checkWarnings(judgement: Judgement, history: History, isShortInVain: boolean): readonly string[] {
   const warnings = judgement.outcomes.flatMap((outcome) =>
     outcome.status === 'crash' ? [`checker ${outcome.name} crashed: ${outcome.error}`] : [],
   );
-  warnings.push(...unconfirmed(endedEarly, judgement));
   if (judgement.valid !== 'unknown') warnings.push(...overloadWarnings(history));
   const isStuck = judgement.valid === false && judgement.kind === 'liveness';
   if (isStuck) warnings.push(...stuckOverloadWarnings(history));
@@ -301,12 +290,8 @@ export function unjudgedRun(
   };
 }
 
-/**
- * Returns the exit code for a run. A crashed checker counts as a crash unless another checker found a violation. So
- * does a --fail-fast violation that the final check contradicts.
- */
+/** Returns the exit code for a run. A crashed checker counts as a crash unless another checker found a violation. */
 export function exitCodeOf(results: StoredResults): number {
-  if (isDenied(results.endedEarly, results.checkers)) return EXIT.crash;
   if (results.verdict === 'invalid') return EXIT.invalid;
   if (results.checkers.some(({ valid }) => valid === 'crash')) return EXIT.crash;
   return results.verdict === 'valid' ? EXIT.valid : EXIT.unknown;
@@ -320,26 +305,6 @@ export function worstExitCode(codes: readonly number[]): number {
     (worst, code) => (SEVERITY.indexOf(code) > SEVERITY.indexOf(worst) ? code : worst),
     EXIT.valid,
   );
-}
-
-/** Whether all safety checkers accept a history in which a monitor proved a violation. One side must be wrong. */
-function isDenied(
-  endedEarly: EarlyEnd | undefined,
-  checkers: readonly { readonly judges: string; readonly valid: unknown }[],
-): boolean {
-  return endedEarly !== undefined && checkers.every(({ judges, valid }) => judges !== 'safety' || valid === true);
-}
-
-/** Returns a warning if --fail-fast ended the run but the final check did not confirm the violation. */
-function unconfirmed(endedEarly: EarlyEnd | undefined, { valid, kind, outcomes }: Judgement): readonly string[] {
-  if (endedEarly === undefined || (valid === false && kind === 'safety')) return [];
-  const earlyEnd = `--fail-fast ended the run at event #${endedEarly.event} (${endedEarly.message})`;
-  if (isDenied(endedEarly, outcomes.map(storedChecker)))
-    return [
-      `BUG IN FAULTLINE: ${earlyEnd}, but the final check of the same history finds no violation. Do not trust ` +
-        "either result. Please report this and include the run's folder.",
-    ];
-  return [`${earlyEnd}, but the final check could not reach a verdict within its limits`];
 }
 
 /**

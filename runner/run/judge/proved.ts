@@ -9,7 +9,6 @@ import { checkResultSchema } from '../../../src/plugin/check-result.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
 import type { CheckerOutcome, Judgement } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
-import { simplestFirst } from '../../shared/findings.js';
 import type { Plan } from '../../store/schema.js';
 import type { Proof } from '../record/provision.js';
 import { drawingOf, withExample } from './examples.js';
@@ -26,9 +25,8 @@ const proofSchema = z.object({
   drawing: z.unknown().optional(),
 });
 
-/** The simplest of these findings of a checker, in the form in which it is noted. */
-export function proofOf({ name }: Checker, result: CheckResult, findings: readonly Anomaly[], plan: Plan): Proof {
-  const finding = simplestFirst(findings)[0] as Anomaly;
+/** A finding of a checker, in the form in which it is noted. */
+export function proofOf({ name }: Checker, result: CheckResult, finding: Anomaly, plan: Plan): Proof {
   const drawing = drawingOf(finding, result);
   const fits = JSON.stringify(drawing ?? null).length <= MAX_DRAWING;
   return { checker: name, finding, ...defined({ promise: plan.promise, drawing: fits ? drawing : undefined }) };

@@ -21,7 +21,7 @@ interface Excuse {
 /** What the check of terms needs to know about a run. */
 export type TermSetting = Pick<Plan, 'oneLeaderPerTerm' | 'nemesisTraits'> & Pick<TargetTraits, 'confirmsRemovals'>;
 
-/** Follows a history. It looks only at the past, so that --fail-fast and the final check agree. */
+/** Follows a history. It looks only at the past, so that the check during the load and the final one agree. */
 export class TermExcuses {
   /** One forgotten vote can elect a second leader at any later time, so these excuses do not expire. */
   readonly #lasting: Excuse[] = [];

@@ -27,7 +27,7 @@ function fault(nemesis: string, more: object = {}): readonly [Event, Event, Even
   ];
 }
 
-/** Checks a history with one event each second, and asserts that --fail-fast agrees. */
+/** Checks a history with one event each second, and asserts that the check during the load agrees. */
 async function check(events: readonly Event[], promises: Promises = {}, more = {}) {
   const ops = events.map((event, index) => ({ ...event, index, time: (index + 1) * 1e9 }));
   const oneLeaderPerTerm = { durable: true, survivesPower: true, detectsDataLoss: true, ...promises };
@@ -38,8 +38,9 @@ async function check(events: readonly Event[], promises: Promises = {}, more = {
   const { traits } = outlineOf(more);
   const checker = termCheckers(plan, traits, ops)[0] as Checker;
   const result = await checker.check(History.from(ops), {} as CheckContext);
-  const monitor = termCheckers(plan, traits)[0]?.monitor?.({});
-  const early = ops.map((op) => monitor?.observe(op)).find((anomaly) => anomaly !== undefined);
+  const during = termCheckers(plan, traits)[0] as Checker;
+  const results = ops.map((_, i) => during.check(History.from(ops.slice(0, i + 1)), {} as CheckContext));
+  const early = (await Promise.all(results)).find(({ valid }) => valid === false)?.anomalies[0];
   expect(early).toEqual(result.valid === false ? result.anomalies[0] : undefined);
   return { ...result, judges: checker.judges };
 }

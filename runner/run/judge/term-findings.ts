@@ -49,15 +49,6 @@ export function termCheckers(
     check: async ({ notes }) => checkTerms(setting, notes),
     stands: () => true,
     independentKeys: true,
-    monitor: () => {
-      const terms = new Terms(setting);
-      return {
-        observe(op) {
-          const conflict = terms.observe(op);
-          return conflict === undefined || conflict.excuse !== undefined ? undefined : findingOf(conflict);
-        },
-      };
-    },
   };
   return [checker];
 }

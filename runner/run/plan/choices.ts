@@ -69,7 +69,7 @@ export function makeChoices(target: Target, options: Options, number: number, ho
   const table = new FaultTable(target, run, host);
   const { faults, nemesisWords } = chooseFaults(target, options, nodes, table);
 
-  const workload = checkedWorkload(target, workloadName, options, promise);
+  const workload = checkedWorkload(target, workloadName, promise);
   refuseUnsimulated(options, provider, system);
   if (host !== undefined) refuseUnmetNeeds(system, host);
   const period = cycle.length;

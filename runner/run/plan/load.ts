@@ -49,7 +49,7 @@ export interface Load {
   /** Whether the user has set a rate for real nodes. A simulation is never short of time. */
   readonly isRateFixed: boolean;
   /** The fields of the plan that say how the load begins and ends. */
-  readonly startAndEnd: Pick<Plan, 'stopsEarly' | 'calmMs' | 'burst'>;
+  readonly startAndEnd: Pick<Plan, 'checksDuringLoad' | 'mayRunLonger' | 'calmMs' | 'burst'>;
   /** Whether rounds may raise the rate as far as the system allows. */
   readonly allowsBursts: boolean;
 }
@@ -87,7 +87,7 @@ function paceOf(options: Options, setting: LoadSetting, ownRate: number | undefi
   if (ownRate === undefined) return {};
   const { target, workload, promise } = setting;
   // The check during the load keeps the events as objects.
-  const isCheckedMeanwhile = options.time === undefined;
+  const isCheckedMeanwhile = options.time === undefined || options.failFast === true;
   const keepsObjects =
     isCheckedMeanwhile || target.test.keepsObjects({ workload: workload.name, ...defined({ promise }) });
   const maxOperations = operationsFitting(wholeMemory(), { keepsObjects, parallel: options.parallel ?? 1 });
@@ -123,7 +123,12 @@ function startAndEndOf(options: Options, setting: LoadSetting): Load['startAndEn
   if (options.time !== undefined) return calm;
   // Servers that may have other users get no burst.
   const hasBurst = !hasOwnRate(options, setting) && setting.ownership.processes !== 'out-of-reach';
-  return { stopsEarly: true, ...calm, ...defined({ burst: hasBurst ? { rate: BURST_RATE, ms: CALM_MS } : undefined }) };
+  return {
+    checksDuringLoad: true,
+    mayRunLonger: true,
+    ...calm,
+    ...defined({ burst: hasBurst ? { rate: BURST_RATE, ms: CALM_MS } : undefined }),
+  };
 }
 
 /** Simulated time has no highest rate. Nodes that outlast the run may have other users, and keep what it writes. */

@@ -228,7 +228,7 @@ function ownTimeoutMs({ workload, system }: Choices): number | undefined {
 /** The options that repeat a run with independent faults. */
 function repeatOptions({ options, settled, choices, load }: Omit<Draft, 'derived' | 'plan'>): Options {
   const repeated = withoutDefaultRate(settled, load.paceFor(load.timeMs), { options, choices });
-  if (load.startAndEnd.stopsEarly !== true) return repeated;
+  if (load.startAndEnd.mayRunLonger !== true) return repeated;
   // With --time in its command, a repeat would not stop early. Without it, the repeat derives the same length.
   return { ...repeated, time: undefined, faultLength: options.faultLength };
 }

@@ -11,7 +11,7 @@ import { EVENTUAL } from '../../registry/promises.js';
 import type { Target } from '../target.js';
 import { configure, type Configuration } from './configure.js';
 import { chooseNames } from './names.js';
-import { promisedCheckers, promiseWords } from '../../registry/promised.js';
+import { promisedCheckers } from '../../registry/promised.js';
 
 type Options = Partial<TestOptions>;
 
@@ -38,8 +38,7 @@ export function workloadCycle(
   if (options.workload !== undefined) return namedWorkloads(options.workload, system);
   const offered = offeredWorkloads(system, promiseFor);
   if (provider.virtual !== undefined) return offered.slice(0, 1);
-  const isUseful = (name: string): boolean =>
-    isUsable(target, name, options, promiseFor) && revealsBugs(name, options, system);
+  const isUseful = (name: string): boolean => isUsable(target, name, promiseFor) && revealsBugs(name, options, system);
   const preferred = clientsChoice(target, options);
   const first = offered.find((name) => name === preferred && isUseful(name)) ?? offered[0];
   if (first === undefined) return [];
@@ -74,9 +73,9 @@ function offeredWorkloads(system: System, promiseFor: Configuration['promiseFor'
   return fitting.length > 0 ? fitting : system.workloads;
 }
 
-function isUsable(target: Target, name: string, options: Options, promiseFor: Configuration['promiseFor']): boolean {
+function isUsable(target: Target, name: string, promiseFor: Configuration['promiseFor']): boolean {
   try {
-    checkedWorkload(target, name, options, promiseFor(name));
+    checkedWorkload(target, name, promiseFor(name));
     return true;
   } catch (error) {
     if (error instanceof FaultlineError) return false;
@@ -116,7 +115,6 @@ export function asksForLoad(
 export function checkedWorkload(
   { system: { name, client }, test }: Target,
   asked: string,
-  options: Options,
   promise: string | undefined,
 ): Workload {
   const workload = test.workload(asked);
@@ -129,15 +127,7 @@ export function checkedWorkload(
       `Add the missing operations to the client, or remove ${workload.name} from the workloads of ${name}.`,
     );
   }
-  refuseUnjudged(options, workload, promise);
+  // This throws if the promise cannot be checked for the workload.
+  promisedCheckers(workload, promise);
   return workload;
-}
-
-/** Rejects a promise that cannot be checked for this workload, or cannot be monitored for --fail-fast. */
-function refuseUnjudged({ failFast }: Options, workload: Workload, promise: string | undefined): void {
-  const checkers = promisedCheckers(workload, promise);
-  if (failFast !== true || checkers.some((checker) => checker.monitor !== undefined)) return;
-  const guarantee = promise === undefined ? "this workload's guarantees" : promiseWords(promise);
-  const hint = 'Remove --fail-fast. The history is still checked when the run ends.';
-  throw usageError(`--fail-fast cannot detect violations of ${guarantee} during a run`, hint);
 }

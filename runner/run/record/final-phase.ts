@@ -23,8 +23,6 @@ const AUDIT_PATIENCE_MS = 3000;
  * with the load, as the keys do.
  */
 const AUDIT = { leastMs: 5000, shareOfLoad: 0.1 };
-/** After a violation, --fail-fast reads only this many of the latest keys. */
-const FEW_KEYS = 200;
 /** While the final phase reaches new keys, it may take this many times its usual limit, or as long as the load. */
 const MAX_STRETCH = 10;
 /** How long nodes get to catch up if they were not meant to lag at all. */
@@ -37,7 +35,7 @@ export async function finalPhase(recording: Recording, isHealed: boolean): Promi
   const awaiting = hasProof ? undefined : parts.awaiting;
   recording.begin('final', (awaiting === undefined ? 1 : 2) * recording.recoveryMs);
   const firstEvent = log.size;
-  const keys = recording.failFast.found === undefined ? [...recording.keys] : [...recording.keys].slice(-FEW_KEYS);
+  const keys = [...recording.keys];
   const scripted = plan.script?.final;
   const work =
     scripted === undefined

@@ -2,14 +2,15 @@ import { messageOf } from '../../../src/errors.js';
 import { NEWS, PROVED, VIOLATED } from '../../../src/history/notes.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { heeding } from '../../../src/time/within.js';
-import type { InterimJudge, InterimViolation } from './provision.js';
+import { simplestFirst } from '../../shared/findings.js';
+import type { Decision, InterimFinding, InterimJudge } from './provision.js';
 import type { Recording } from './recording.js';
 
 /** The pause between two checks is this many times as long as the first of them, and at least a second. */
 const PAUSE_FACTOR = 5;
 const LEAST_PAUSE_MS = 1000;
 
-/** Checks the history while the load goes on, and ends the load at the first violation that the run looks for. */
+/** Checks the history while the load goes on, and does what `decide` makes of the findings. */
 export class InterimCheck implements AsyncDisposable {
   readonly #stop = new AbortController();
   readonly #signal: AbortSignal;
@@ -31,20 +32,20 @@ export class InterimCheck implements AsyncDisposable {
    */
   async check(isAudited = false): Promise<boolean> {
     const { recording } = this;
-    if (this.#signal.aborted) return false;
-    const violation = await heeding(this.#signal, this.judge.check(isAudited)).catch((error: unknown) =>
-      this.#giveUp(error),
+    const { decide } = recording.parts;
+    if (decide === undefined || this.#signal.aborted) return false;
+    const found = await heeding(this.#signal, this.judge.check(isAudited)).catch((error: unknown) =>
+      this.#stopChecking(error),
     );
-    if (violation === undefined || this.#signal.aborted) return false;
-    this.#noteProof(violation);
-    if (violation.isKnown === true) return false;
-    recording.isViolated = true;
-    if (!violation.isWanted) {
-      this.#endParts(violation);
-      return false;
-    }
-    recording.recorder.note('runner', VIOLATED, violation.summary);
-    recording.run.log(`ending the load: ${violation.summary}`);
+    if (found === undefined || this.#signal.aborted) return false;
+    const decision = decide(found.map(({ proof }) => proof.finding));
+    const lead = leadOf(found, decision);
+    if (lead !== undefined) this.#noteProof(lead, decision);
+    if (decision.news.length > 0) recording.isViolated = true;
+    if (decision.action === 'give-up') this.#giveUp(decision.parts);
+    if (decision.action !== 'end' || lead === undefined) return false;
+    recording.recorder.note('runner', VIOLATED, lead.summary);
+    recording.run.log(`ending the load: ${lead.summary}`);
     recording.endLoad();
     return true;
   }
@@ -54,14 +55,13 @@ export class InterimCheck implements AsyncDisposable {
     await this.#watching;
   }
 
-  #noteProof({ proof, isWanted }: InterimViolation): void {
-    if (proof === undefined) return;
-    const kind = `${proof.checker} ${proof.finding.kind} ${isWanted}`;
+  #noteProof({ proof }: InterimFinding, { action }: Decision): void {
+    const kind = `${proof.checker} ${proof.finding.kind} ${action === 'end'}`;
     if (!this.#proved.has(kind)) this.recording.recorder.note('runner', PROVED, proof);
     this.#proved.add(kind);
   }
 
-  #endParts({ brokenParts = {} }: InterimViolation): void {
+  #giveUp(brokenParts: Readonly<Record<string, string>>): void {
     const { endedParts, recorder } = this.recording;
     for (const [part, title] of Object.entries(brokenParts)) {
       if (!endedParts.has(part)) recorder.note('runner', NEWS, `broken: ${title}. The rest of the load goes on.`);
@@ -83,9 +83,20 @@ export class InterimCheck implements AsyncDisposable {
     }
   }
 
-  #giveUp(error: unknown): undefined {
+  #stopChecking(error: unknown): undefined {
     if (this.#signal.aborted) return;
     this.recording.trouble(`the check during the load failed, so the load ran its full length: ${messageOf(error)}`);
     this.#stop.abort(error);
   }
+}
+
+/** The simplest finding of the first checker that has any. New findings come before known ones. */
+function leadOf(found: readonly InterimFinding[], { action, news }: Decision): InterimFinding | undefined {
+  const isNew = new Set(news);
+  const relevant = isNew.size === 0 ? found : found.filter(({ proof }) => isNew.has(proof.finding));
+  // A finding of an audit is final only if the run ends with that audit.
+  const final = relevant.filter(({ stands }) => stands || action === 'end');
+  const ofChecker = final.filter(({ proof }) => proof.checker === final[0]?.proof.checker);
+  const [simplest] = simplestFirst(ofChecker.map(({ proof }) => proof.finding));
+  return ofChecker.find(({ proof }) => proof.finding === simplest);
 }

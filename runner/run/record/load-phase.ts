@@ -117,7 +117,7 @@ async function prepareFirstFaults(recording: Recording): Promise<void> {
 function withinTime(load: Generator, recording: Recording, startNs: number): Generator {
   const { restOfPlan: plan, run } = recording;
   const { workload } = recording.parts;
-  const mayStretch = workload.hasTriedLittle !== undefined && plan.stopsEarly === true && plan.nemeses.length === 0;
+  const mayStretch = workload.hasTriedLittle !== undefined && plan.mayRunLonger === true && plan.nemeses.length === 0;
   if (!mayStretch) return timeLimit(plan.timeMs, load);
   const usualEndNs = startNs + plan.timeMs * NS_PER_MS;
   const hasTriedEnough = (timeNs: number): boolean => timeNs >= usualEndNs && workload.hasTriedLittle?.(run) === false;

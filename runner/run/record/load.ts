@@ -34,8 +34,7 @@ export class Load {
   start(generator: Generator): void {
     const { parts } = this.recording;
     // A simulated search needs no gate, and polls its generators millions of times.
-    const isWatched = parts.interim !== undefined || (parts.monitors ?? []).length > 0;
-    const mayEnd = isWatched || parts.room !== undefined || parts.workload.steersItself === true;
+    const mayEnd = parts.interim !== undefined || parts.room !== undefined || parts.workload.steersItself === true;
     const load = mayEnd ? gated(generator, (rest, context) => this.#next(rest, context)) : generator;
     this.#running = this.recording.interpret(load);
     void this.#running

@@ -8,7 +8,7 @@ const MOST_EXTRA_MS = 270_000;
 
 /** Only a run that names kinds of fault, and has no --time, waits for them. */
 export function mayOweFaults({ plan, parts }: Recording): boolean {
-  if (plan.stopsEarly !== true || plan.rounds !== undefined || plan.script !== undefined) return false;
+  if (plan.mayRunLonger !== true || plan.rounds !== undefined || plan.script !== undefined) return false;
   return parts.nemeses.some(({ name, owesFaults }) => owesFaults !== undefined && plan.paces?.[name] !== undefined);
 }
 

@@ -10,7 +10,7 @@ import { FILE_ERROR_KIND } from '../../../src/history/file-errors.js';
 import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { TraceEvent } from '../../../src/history/trace.js';
-import type { Anomaly, Checker, HistoryMonitor } from '../../../src/plugin/checker.js';
+import type { Anomaly, Checker } from '../../../src/plugin/checker.js';
 import { needsOf, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System, Run } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
@@ -52,16 +52,16 @@ export interface RunParts {
   readonly complete?: (run: Run, limit: AbortSignal) => Promise<void>;
   /** The same between rounds, when it must not write. */
   readonly rejoined?: (run: Run, limit: AbortSignal) => Promise<void>;
-  /** The monitors of --fail-fast, which end the load at the first proven violation. */
-  readonly monitors?: readonly HistoryMonitor[];
   /** The checkers that wait for nodes that lag, if there are any. */
   readonly awaiting?: readonly Checker[];
   /** Set if the system may be one whose reads lag, although it is not judged as one. */
   readonly suspectedLag?: SuspectedLag;
-  /** Whether an exit so far is a finding that the run looks for. It then need not wait for that node. */
+  /** Whether an exit so far is a finding that ends the run. It then need not wait for that node. */
   readonly provesCrash?: (log: EventLog) => boolean;
   /** Checks the history during the load: see `InterimCheck`. */
   readonly interim?: InterimJudge;
+  /** What the findings of that check mean for the run. */
+  readonly decide?: (findings: readonly Anomaly[]) => Decision;
   /** Judges the operations with which a client is tried: see `playOpening`. */
   readonly judgeOpening?: (history: History) => Promise<readonly OpeningFinding[]>;
   /** Set for a run that is stored, and may be long. */
@@ -83,8 +83,11 @@ export interface SuspectedLag {
 export interface InterimJudge {
   /** Receives every event. */
   observe(op: Op): void;
-  /** `isAudited` says that the history ends with a whole audit. */
-  check(isAudited: boolean): Promise<InterimViolation | undefined>;
+  /**
+   * Returns the findings that no later event can undo. If the history ends with a whole audit, as `isAudited` says, the
+   * run could end there, so it returns the others too.
+   */
+  check(isAudited: boolean): Promise<readonly InterimFinding[]>;
 }
 
 export interface OpeningFinding {
@@ -103,17 +106,20 @@ export interface Proof {
   readonly drawing?: unknown;
 }
 
-export interface InterimViolation {
-  /** Absent if later events may yet undo the findings. */
-  readonly proof?: Proof;
-  /** The parts of the workload that have a finding, each with its title. */
-  readonly brokenParts?: Readonly<Record<string, string>>;
+export interface InterimFinding {
+  readonly proof: Proof;
+  /** The summary of the checker's whole result. */
   readonly summary: string;
-  /** False if a suite expects another kind of violation, or if other parts of the workload have none yet. */
-  readonly isWanted: boolean;
-  /** Set if --known names all its findings. The load then goes on as if there were none. */
-  readonly isKnown?: boolean;
+  /** Whether no later event can undo it. */
+  readonly stands: boolean;
 }
+
+/** `news` are the findings that --known does not name. A decision to end has only those that end the load. */
+export type Decision = { readonly news: readonly Anomaly[] } & (
+  | { readonly action: 'go-on' | 'end' }
+  /** `parts` has the title of a finding for each part of the workload that is broken. */
+  | { readonly action: 'give-up'; readonly parts: Readonly<Record<string, string>> }
+);
 
 /** The destinations for a run's events, progress and logs. */
 export interface RunSinks {

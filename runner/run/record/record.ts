@@ -338,13 +338,8 @@ async function recover(recording: Recording, monitor: Monitor): Promise<void> {
 }
 
 function collectOutcome(recording: Recording, monitor: Monitor | undefined): RunOutcome {
-  const { run, signal, failFast } = recording;
+  const { run, signal } = recording;
   for (const warning of monitor?.warnings() ?? []) recording.trouble(warning);
-  if (failFast.found === undefined)
-    for (const words of failFast.unfollowed)
-      recording.trouble(
-        `--fail-fast could not monitor everything: ${words}; the final check still covered the whole history`,
-      );
   const statuses = monitor?.latest();
   const exits = run.cluster.unexpectedExits();
   const nodes = run.cluster.nodes.map(({ name, instance }) => {

@@ -21,7 +21,6 @@ import { Activity } from './activity.js';
 import { started } from './deadlines.js';
 import { DisruptionWatch } from './disruption-watch.js';
 import { EventLog } from './event-log.js';
-import { earlyEndNote, FailFast } from './fail-fast.js';
 import { interpret, INTERRUPTED, type InterpreterOptions } from './interpreter.js';
 import { aiming, atMoment } from './moments.js';
 import { Patience } from './patience.js';
@@ -40,7 +39,6 @@ const PROGRESS_MS = 1000;
 /** The state shared by the phases of a run in progress. */
 export class Recording {
   readonly recorder: Recorder;
-  readonly failFast: FailFast;
   readonly activity: Activity;
   /** Set if nobody has stated how soon the system recovers. */
   readonly patience: Patience | undefined;
@@ -106,7 +104,6 @@ export class Recording {
     );
     this.activity = new Activity(widening.map(({ name }) => name));
     this.#disruptions = plan.keepsLastWrites === true ? new DisruptionWatch(parts.nemeses) : undefined;
-    this.failFast = new FailFast(parts.monitors ?? [], (trouble) => this.trouble(trouble));
     this.recorder = new Recorder(run.clock, (op) => this.#record(op));
     this.#bound = new LivenessBound(plan);
     const { needsPatience }: LimitedSystem = parts.system;
@@ -351,7 +348,6 @@ export class Recording {
     this.parts.interim?.observe(op);
     this.sinks.event?.(op);
     this.observer?.(op);
-    if (this.failFast.observe(op)) this.#failFast();
     this.patience?.observe(op);
     if (this.#phase === 'load' && isClientOp(op)) this.#endIfShort();
   }
@@ -363,16 +359,6 @@ export class Recording {
     this.recorder.note('runner', SHORTAGE, resource);
     this.run.log(`ending the load: short of ${resource}`);
     this.#shortage.abort(new Error(`short of ${resource}`));
-  }
-
-  /** Records the violation that a monitor has found, and ends the load. */
-  #failFast(): void {
-    const { found } = this.failFast;
-    if (found === undefined) return;
-    const { f, value } = earlyEndNote(found);
-    this.recorder.note('runner', f, value);
-    this.run.log(`violation at event #${found.event}, ending the load: ${found.message}`);
-    this.endLoad();
   }
 }
 

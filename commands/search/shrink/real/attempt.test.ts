@@ -44,7 +44,7 @@ it('moves a timed fault to where the first one began', () => {
 it('keeps to the line of a crash, whatever its node and numbers', () => {
   const original = withCrashes(['panic: n1 lacks entry 7', 50]);
   const name = headlineName(original);
-  expect(endingAt(original, plan)).toMatchObject({ stopsEarly: true, finding: name });
+  expect(endingAt(original, plan)).toMatchObject({ checksDuringLoad: true, finding: name });
   expect(shows(withCrashes(['panic: bad term', 10]), name)).toBe(false);
   const both = withCrashes(['panic: bad term', 10], ['panic: n3 lacks entry 9', 90], ['panic: n2 lacks entry 12', 60]);
   expect(shows(both, name)).toBe(true);

@@ -39,7 +39,7 @@ export function endingAt(results: StoredResults, plan: StoredPlan): StoredPlan {
   const { failFast: _failFast, finding: _finding, ...rest } = plan;
   // Until the final reads, a lost write looks like a stale read or the like, so any finding must do.
   const isLoss = decisiveFindings(results)[0]?.kind === LOST;
-  return { ...rest, stopsEarly: true, ...(!isLoss && { finding: headlineName(results) }) };
+  return { ...rest, checksDuringLoad: true, ...(!isLoss && { finding: headlineName(results) }) };
 }
 
 function examplesOf(results: StoredResults, name: string): readonly Anomaly[] {
