@@ -2,7 +2,8 @@ import { EXIT } from '../../src/errors.js';
 import { outcomeOf, verdictOf } from '../../runner/report/batch.js';
 import { worstExitCode } from '../../runner/run/judge/judge.js';
 import { noteUnkept } from '../../runner/run/keep-running.js';
-import { runAndStore, type HeldRun, type StoreOptions } from '../../runner/run/run.js';
+import { runLives } from '../../runner/run/lives/run-lives.js';
+import type { HeldRun, StoreOptions } from '../../runner/run/run.js';
 import { notice, type CliContext } from '../../runner/shared/context.js';
 import { defined } from '../../runner/shared/defined.js';
 import { lacksDisk, noteLackOfDisk } from '../../runner/shared/failure.js';
@@ -143,7 +144,7 @@ class BatchRunner {
     return {
       store: this.#storeOptionsOf(item, number),
       pace: { suite, isSpent: this.#isSpent, runChunks },
-      run: parallel === 1 ? runAndStore : (_target, plan, ...rest) => runInProcess({ ...plan, parallel }, ...rest),
+      run: parallel === 1 ? runLives : (_target, plan, ...rest) => runInProcess({ ...plan, parallel }, ...rest),
     };
   }
 
@@ -157,6 +158,8 @@ class BatchRunner {
       root,
       argv: this.#batch.argv,
       batch: record.id,
+      // An entry that must find a bug is done once it has.
+      lives: expected === undefined ? item.options.lives : 1,
       ...defined({ revision: record.revision, entry: item.entry, expected, quietIf, verbose }),
       ...(this.#mayTakeCopy(item) && { firstCopy: this.#batch.firstCopy }),
       onRow: (row) => history.add(row),

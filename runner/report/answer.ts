@@ -7,6 +7,7 @@ import { clip, plural, showCount, showMs } from '../shared/text.js';
 import type { StoredFault, StoredResults } from '../store/schema.js';
 import { MARKED_LABEL, NodeNames } from '../store/node-names.js';
 import { crashedText, errorsText, noPointsText } from './crash-points.js';
+import { youngLivesText } from './lives.js';
 import { portionText } from './portion.js';
 import { untestedText } from './rounds.js';
 import { unstartedText } from './verdict.js';
@@ -89,6 +90,7 @@ function validExtent(results: StoredResults): readonly string[] {
     ...(failover === undefined || results.tests !== undefined ? [] : [failover]),
     ...(results.reachEvidence ?? []),
     ...atPoints,
+    ...[results.lives && youngLivesText(results.lives)].filter((text) => text !== undefined),
     `${showCount(operations.reduce((sum, { ok }) => sum + ok, 0))} operations ok`,
     ...writesOf(results),
     ...(bursts === undefined ? [] : [`bursts of ${plural(bursts.medianOkPerSecond, 'operation')} a second`]),

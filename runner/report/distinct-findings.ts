@@ -94,7 +94,7 @@ function storedRunsOfSearch({ groups }: Tally): readonly RunWithFindings[] {
 }
 
 /** "3 distinct findings, 1 of them known" */
-export function findingsTitle(findings: readonly DistinctFinding[]): string {
+export function findingsTitle(findings: readonly Pick<DistinctFinding, 'isKnown'>[]): string {
   const known = findings.filter(({ isKnown }) => isKnown).length;
   if (known === findings.length) return `${plural(known, 'known finding')}, and no new one`;
   return plural(findings.length, 'distinct finding') + (known === 0 ? '' : `, ${known} of them known`);

@@ -29,7 +29,7 @@ export function earlyEndText(results: StoredResults): string | undefined {
   const loadMs = results.shortenedToMs ?? (rounds?.shortened && rounds.loadMs);
   if (loadMs === undefined) return undefined;
   const length = loadWords(loadMs, results.shortenedLoadBeganMs);
-  return `The test stopped after ${length} because it found a violation. Set --time to keep going.`;
+  return `The load ended after ${length} because of a violation.`;
 }
 
 /** The times of findings include the start of the nodes. If that took long, a length alone would contradict them. */

@@ -52,6 +52,7 @@ import {
   summaryOptions,
   type FinishedRun,
 } from './report.js';
+import type { JudgedRun } from './report-pages.js';
 import { EventFilter, hideLateSecrets, keepLogFiltered, withoutPossibleTokens } from './run-secrets.js';
 import type { Target } from './target.js';
 
@@ -80,6 +81,8 @@ export interface StoreOptions extends Pick<StoredRun, 'revision' | 'batch' | 'en
   readonly onRow?: (row: RunRow) => void;
   /** Whether --keep-running applies to a run with these results. By default, it does not. */
   readonly keepIf?: (results: StoredResults) => boolean;
+  /** The most lives that `runLives` may play. */
+  readonly lives?: number | undefined;
   readonly firstCopy?: StartedNodes | undefined;
   /** For a run in a process of its own, how long the command had been running when it started that. */
   readonly beforeProcessMs?: number | undefined;
@@ -110,14 +113,46 @@ export interface MemoryRun {
   readonly states: readonly number[];
 }
 
-/** Records, checks and reports a run in a new folder. An error before the verdict is stored and then rethrown. */
+/** A life that has its results, but no pages yet. */
+export interface JudgedLife extends FinishedRun, JudgedRun {
+  /** What its cluster could not remove. */
+  readonly leftovers: readonly string[];
+  /** Removes the nodes if they are still up, unless `keepIf` holds. */
+  release(): Promise<Pick<HeldRun, 'hold'>>;
+}
+
+/** Records, checks and reports one life in a new folder. An error before the verdict is stored and then rethrown. */
 export async function runAndStore(
   target: Target,
   draft: StoredPlan,
   options: StoreOptions,
   context: CliContext,
 ): Promise<HeldRun> {
-  const { quietIf, silent = false, verbose, keepIf } = options;
+  const life = await playLife(target, draft, options, context);
+  await present(life, options, context);
+  const { folder, plan, results } = life;
+  return { folder, plan, results, ...(await life.release()) };
+}
+
+/** Writes the pages of a life, and prints its summary. */
+export async function present(life: JudgedLife, options: StoreOptions, context: CliContext): Promise<void> {
+  const { quietIf, silent = false, verbose } = options;
+  const { folder, results } = life;
+  await reportRun(folder, life, context);
+  // The summary mentions the leftovers itself.
+  const showsSummary = !silent && (results.besidesKnown ?? verdictOf(results)) !== quietIf;
+  if (showsSummary) context.err(runSummary(life, summaryOptions(context, verbose)));
+  else warn(context, life.leftovers);
+}
+
+/** Records and checks one life in a new folder. An error before the verdict is stored and then rethrown. */
+export async function playLife(
+  target: Target,
+  draft: StoredPlan,
+  options: StoreOptions,
+  context: CliContext,
+): Promise<JudgedLife> {
+  const { silent = false, keepIf } = options;
   learnSecretsOfPlan(draft);
   const parts = partsOf(target, draft);
   // The run reports a broken project itself, and a bundle says that its files were not recorded.
@@ -193,30 +228,24 @@ export async function runAndStore(
   const keepsData = keepsDataOf(plan, results);
   if (kept === undefined) files.close({ keepsData }, context);
   if (results.sawSecrets === true) ({ history } = await readRunHistory(folder.path(FILES.history), plan));
-  await reportRun(folder, { plan, run, results, history, trace }, context);
-  const finished = { folder, plan, results };
-  // The summary mentions the leftovers itself.
-  const showsSummary = !silent && (results.besidesKnown ?? verdictOf(results)) !== quietIf;
-  if (showsSummary) context.err(runSummary(finished, summaryOptions(context, verbose)));
-  else warn(context, leftovers);
-
-  if (kept === undefined) return finished;
   const cluster = kept;
-  const tidyUp = async (): Promise<void> => {
-    warn(context, await cluster.gone);
-    await files.publishLogs(context);
-    files.close({ keepsData }, context);
-  };
-  if (keepIf?.(results) === true) {
+  const release: JudgedLife['release'] = async () => {
+    if (cluster === undefined) return {};
+    const tidyUp = async (): Promise<void> => {
+      warn(context, await cluster.gone);
+      await files.publishLogs(context);
+      files.close({ keepsData }, context);
+    };
     const hold = (): Promise<void> => {
       announceKept(plan, runId, cluster.nodes, context);
       return tidyUp();
     };
-    return { ...finished, hold };
-  }
-  cluster.remove();
-  await tidyUp();
-  return finished;
+    if (keepIf?.(results) === true) return { hold };
+    cluster.remove();
+    await tidyUp();
+    return {};
+  };
+  return { folder, plan, run, results, history, trace, leftovers, release };
 }
 
 /** The checkers see what really happened, so that hiding secrets cannot change the verdict. */
@@ -269,7 +298,7 @@ function recordInFolder(
   });
 }
 
-function warn(context: CliContext, troubles: readonly string[] = []): void {
+export function warn(context: CliContext, troubles: readonly string[] = []): void {
   for (const trouble of troubles) notice(context, `faultline: ${trouble}`);
 }
 

@@ -16,6 +16,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { FaultlineError, messageOf } from '../../src/errors.js';
 import { shellWord } from '../shared/text.js';
 import { currentPlan, currentResults, planFileSchema, resultsFileSchema } from './migrate.js';
+import { replaceFile } from './replace-file.js';
 import { runSchema, type StoredPlan, type StoredResults, type StoredRun } from './schema.js';
 import { readStored } from './stored-json.js';
 import { returnToSudoUser } from './sudo.js';
@@ -40,7 +41,7 @@ export interface NewRun {
   readonly isLatest?: boolean | undefined;
 }
 
-/** The folder of one stored run. Files are created once and never replaced, so they are migrated as they are read. */
+/** The folder of one stored run. Its files never change once the run has ended, so they are migrated as read. */
 export class RunFolder {
   readonly dir: string;
 
@@ -85,6 +86,19 @@ export class RunFolder {
   markLatest(root: string): void {
     pointLatest(root, this.dir);
     pointLatest(dirname(this.dir), this.dir);
+  }
+
+  /** Moves the folder into that of another life, where lists of runs do not show it. */
+  moveInto(other: RunFolder, name: string): void {
+    const path = other.path(name);
+    mkdirSync(dirname(path), { recursive: true });
+    renameSync(this.dir, path);
+  }
+
+  /** Adds what later lives have shown to the results. The report is removed, to be written again. */
+  reviseResults(results: StoredResults): void {
+    replaceFile(this.path(FILES.results), `${JSON.stringify(results, null, 2)}\n`);
+    rmSync(this.path(FILES.report), { force: true });
   }
 
   path(name: string): string {

@@ -8,6 +8,7 @@ import { testResultSchema } from './app-tests.js';
 import { budgetSchema } from './budget.js';
 import { crashPointsSchema } from './crash-points.js';
 import { deployedSchema } from './deployed.js';
+import { lifeSchema, livesSchema } from './lives.js';
 import { portionSchema } from './portion.js';
 import { reachSchema } from './reach.js';
 import { familySchema } from './families.js';
@@ -223,6 +224,8 @@ export const planSchema = z.object({
   progress: z.boolean().exactOptional(),
   /** Set if other runs could be in progress beside this one: the most runs at once. */
   parallel: z.int().exactOptional(),
+  /** Set if the run may have several lives. */
+  life: lifeSchema.exactOptional(),
   /** The command that repeats the run. */
   command: z.string(),
 });
@@ -282,6 +285,8 @@ export const resultsSchema = z.object({
   stuck: z.string().exactOptional(),
   /** With --app, the result of each test. */
   tests: z.array(testResultSchema).readonly().exactOptional(),
+  /** Set if the run had several lives, and this one gives its verdict. The other fields describe only this life. */
+  lives: livesSchema.exactOptional(),
   checkers: z.array(checkerSchema),
   /** Client operations by function and outcome, with the latencies of ok operations in milliseconds. */
   operations: z.array(

@@ -437,6 +437,14 @@ export const TEST_OPTIONS = {
     suiteHelp: 'end a run at its first new finding of any kind',
     plan: planField('failFast', z.boolean().exactOptional(), false),
   },
+  lives: {
+    flag: '--lives <n>',
+    group: 'Several runs and CI',
+    help: 'start at most this many fresh clusters in a run, to find further bugs and those of young clusters',
+    defaultText: '12, and 1 with --fail-fast or on nodes that have your data',
+    ...count(1, 100),
+    repeatIn: 'batch',
+  },
   known: {
     flag: '--known <finding>',
     group: 'Several runs and CI',

@@ -42,7 +42,7 @@ describe('a real run without --time', () => {
     const { exitCode, stderr, results, dir } = await test('in', '--plugin', plugin('in', 'stands: () => true,'));
     expect(exitCode, stderr).toBe(EXIT.invalid);
     expect(stderr).toContain('saw a partial history');
-    expect(stderr).toContain('The test stopped after');
+    expect(stderr).toContain('The load ended after');
     expect(results.shortenedToMs).toBeDefined();
     const again = await faultline('replay', dir, '--results', folder);
     expect(again.exitCode, again.stderr).toBe(EXIT.invalid);

@@ -16,7 +16,7 @@ import { storedRunTask, type RunInput, type RunMessage } from './run-task.js';
 const MAX_OUTPUT = 1_000_000;
 
 /**
- * Like `runAndStore`, in a process of its own. In one process, runs would share the state of adapters and the lookup of
+ * Like `runLives`, in a process of its own. In one process, runs would share the state of adapters and the lookup of
  * the nodes' names, and the check of one would hold up the clients of the others. If this one ends, so does the run.
  */
 export async function runInProcess(plan: StoredPlan, options: StoreOptions, context: CliContext): Promise<FinishedRun> {

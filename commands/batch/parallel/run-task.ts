@@ -41,7 +41,7 @@ export const storedRunTask: ControllerTask<RunInput, RunMessage, RunResult> = {
   cleanUpMs: 120_000,
   async run(target, { plan, store, layout, invocation }, send, signal) {
     // Loaded on demand, so that the controller's other tasks do not wait for it.
-    const { runAndStore } = await import('../../../runner/run/run.js');
+    const { runLives } = await import('../../../runner/run/lives/run-lives.js');
     setInvocation(invocation);
     const print = (text: string): void => send({ text: hide(text) });
     const context: CliContext = {
@@ -54,7 +54,7 @@ export const storedRunTask: ControllerTask<RunInput, RunMessage, RunResult> = {
       uptimeMs: () => 1000 * process.uptime(),
     };
     const options: StoreOptions = { ...store, onFolder: (dir) => send({ dir }), onRow: (row) => send({ row }) };
-    const run = await blamingOverload(plan.parallel ?? 1, signal, () => runAndStore(target, plan, options, context));
+    const run = await blamingOverload(plan.parallel ?? 1, signal, () => runLives(target, plan, options, context));
     return { dir: run.folder.dir, plan: run.plan, results: run.results, lacksDisk: lacksDisk(context) };
   },
 };

@@ -16,6 +16,7 @@ import { findingsOf, type Findings, type ReportFinding } from './finding.js';
 import { answerBlock, originLine, setupLine } from './head.js';
 import { incidentTimes, incidentView } from './incident-view.js';
 import { levelsSection } from './levels.js';
+import { livesBlock } from './lives.js';
 import { exercisedSection, nodesSection, servicesSection } from './nodes.js';
 import { positionIn } from './operations.js';
 import { progressFigure } from './progress.js';
@@ -118,6 +119,7 @@ function pageOf(input: ReportInput, history: AnalyzedHistory, logs: PlacedLogs, 
   const body = html`<header><a class="skip" href="#timeline">Skip to the timeline</a>
     ${originLine(plan, run)}
     ${answerBlock(results, plan, lead, { explanation, messages })}${setupComesFirst && setup}
+    ${livesBlock(results, plan)}
     ${tests && testsBlock(tests, ofTests, circumstances)}
     ${results.verdict === 'valid' && [figuresLine(results), coverageTables(plan, results)]}
     ${proof}

@@ -4,6 +4,7 @@ import { usageError } from '../../../src/options/option-spec.js';
 import type { LimitedSystem } from '../../../src/plugin/limits.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
+import type { Workload } from '../../../src/plugin/workload.js';
 import { adminNemesis, logFollowers, nemeses } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
@@ -26,22 +27,32 @@ export function partsOf(target: Target, plan: Plan): RunParts {
       { kind: 'usage', hint: 'It may have been written by another version of faultline or of the adapter.' },
     );
   }
+  const workload = target.test.workload(plan.workload);
+  const running = runningSystem(withoutOperations(system, workload, plan), spared, plan.promise);
   return {
     ...waits,
     ...defined({ deployment }),
     provider,
     spared,
     traits,
-    system: withLimitsOf(target, plan, runningSystem(system, spared, plan.promise)),
+    system: withLimitsOf(target, plan, running),
     systemOptions: parsed.data,
     skipsLayer: skipsLayer(plan, system, provider),
-    workload: target.test.workload(plan.workload),
+    workload,
     ...(plan.hasFollowers === true && { followers: logFollowers }),
     nemeses: [
       ...plan.nemeses.map((name) => lookUp<Nemesis>('nemesis', name, nemeses)),
       ...(plan.admin === undefined ? [] : [adminNemesis(plan.admin.calls, plan.adminTimeoutMs)]),
     ],
   };
+}
+
+/** A workload calls an optional operation only if the client lists it. */
+function withoutOperations(system: System, workload: Workload, { life }: Plan): System {
+  const leftOut = life?.withoutOperations;
+  if (leftOut === undefined) return system;
+  const { operations = Object.keys(workload.operations) } = system.client;
+  return { ...system, client: { ...system.client, operations: operations.filter((f) => !leftOut.includes(f)) } };
 }
 
 /**

@@ -29,6 +29,8 @@ interface TableSetting {
   readonly stages?: readonly Stage[];
   /** If set, no other points count. */
   readonly pinned?: readonly CrashPoint[] | undefined;
+  /** The points that have had their turn in earlier lives. */
+  readonly done?: readonly CrashPoint[];
   /** How many tables the same round has finished before. */
   readonly pass?: number;
 }
@@ -40,13 +42,14 @@ export class PointTable {
   hasOnlyStarts = false;
   readonly #roles: PointsNote['at'][];
   readonly #known = new Map<string, CrashPoint>();
-  readonly #crashed: CrashPoint[] = [];
+  readonly #crashed: CrashPoint[];
   readonly #ofStarts: Map<string, FilePoint>;
   readonly #pinned: readonly CrashPoint[] | undefined;
   #stages: readonly Stage[];
 
-  constructor({ roles, ofStarts, stages = [], pinned, pass = 0 }: TableSetting) {
+  constructor({ roles, ofStarts, stages = [], pinned, done = [], pass = 0 }: TableSetting) {
     this.#roles = [...roles];
+    this.#crashed = [...done];
     this.#ofStarts = ofStarts;
     this.#stages = pinned === undefined ? stages : [];
     this.#pinned = pinned;

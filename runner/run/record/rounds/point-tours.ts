@@ -2,6 +2,7 @@ import type { Node } from '../../../../src/control/cluster.js';
 import type { FilePoint, PointsNote } from '../../../../src/history/crash-points.js';
 import type { Run } from '../../../../src/plugin/system.js';
 import { failsAtPoints, type Round } from '../../../store/rounds.js';
+import type { Plan } from '../../../store/schema.js';
 import { CRASH_STAGES, ERROR_STAGES, PointTable } from './point-table.js';
 
 /** The nodes that a round of crash points may crash. */
@@ -19,11 +20,9 @@ export class PointTours {
   /** By tier, the points that an ordinary start has passed. */
   readonly #ofStarts = new Map<string | undefined, Map<string, FilePoint>>();
 
-  private readonly run: Pick<Run, 'cluster' | 'system'>;
-
-  constructor({ run }: { readonly run: Pick<Run, 'cluster' | 'system'> }) {
-    this.run = run;
-  }
+  constructor(
+    private readonly recording: { readonly run: Pick<Run, 'cluster' | 'system'>; readonly plan: Pick<Plan, 'life'> },
+  ) {}
 
   /** A round whose table is finished starts over, because the same point meets other data each time. */
   tableOf(round: Round): PointTable {
@@ -33,11 +32,14 @@ export class PointTours {
     const ofStarts = this.#ofStarts.get(tier) ?? new Map<string, FilePoint>();
     this.#ofStarts.set(tier, ofStarts);
     const fails = failsAtPoints(round);
+    const ofEarlierLives = current === undefined && round.points === undefined ? this.recording.plan.life?.points : [];
+    const inherited = ofEarlierLives?.filter((table) => table.tier === tier && (table.fails === true) === fails) ?? [];
     const table = new PointTable({
       roles: this.#rolesOf(round),
       ofStarts: fails ? new Map<string, FilePoint>() : ofStarts,
       stages: fails ? ERROR_STAGES : CRASH_STAGES,
       pinned: round.points,
+      done: inherited.flatMap(({ done }) => done),
       pass: current === undefined ? 0 : current.pass + 1,
     });
     this.#tables.set(round, table);
@@ -45,7 +47,7 @@ export class PointTours {
   }
 
   victimOf(round: Round, role: PointsNote['at'], leader: string | undefined): Node | undefined {
-    const nodes = crashableNodes(round, this.run);
+    const nodes = crashableNodes(round, this.recording.run);
     if (role === 'leader') return nodes.find(({ name }) => name === leader) ?? nodes[0];
     const tier = round.steps[0]?.tier;
     const follower = this.#followers.get(tier) ?? nodes.findLast(({ name }) => name !== leader);
@@ -57,8 +59,8 @@ export class PointTours {
   #rolesOf(round: Round): readonly PointsNote['at'][] {
     const at = round.steps[0]?.at;
     if (at === 'leader' || at === 'follower') return [at];
-    if (crashableNodes(round, this.run).length === 1) return ['leader'];
+    if (crashableNodes(round, this.recording.run).length === 1) return ['leader'];
     // The clients would never notice the damage of a follower that cannot take over.
-    return this.run.system.failover === false ? ['leader', 'follower'] : ['follower', 'leader'];
+    return this.recording.run.system.failover === false ? ['leader', 'follower'] : ['follower', 'leader'];
   }
 }

@@ -37,6 +37,13 @@ export class RoundTimer {
     readonly signal: AbortSignal,
   ) {
     this.#startNs = run.clock.now();
+    const inherited = plan.life?.election;
+    if (inherited !== undefined) this.sample(inherited.ms, inherited.from);
+  }
+
+  /** The time that the nodes and the clients took to start. */
+  get startMs(): number {
+    return this.#startNs / NS_PER_MS;
   }
 
   /** The time since the load began. */

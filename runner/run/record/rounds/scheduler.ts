@@ -1,5 +1,6 @@
 import { budgetLeftMs } from '../../../store/budget.js';
 import { familiesOf, PRIORITY, type Family } from '../../../store/families.js';
+import { withTimeSetAside, youngLivesOf } from '../../../store/young-lives.js';
 import { expectedRounds, installmentMs, roundsMs } from '../../../store/round-length.js';
 import { CRASH_POINTS, crashesAtPoints, ERROR_POINTS, type Round } from '../../../store/rounds.js';
 import type { Plan } from '../../../store/schema.js';
@@ -32,7 +33,7 @@ interface Offer extends Candidate {
 /** What the scheduler learns about the run from others. */
 export interface SchedulerContext {
   readonly plan: Plan;
-  readonly timer: Pick<RoundTimer, 'unitMs' | 'elapsedMs' | 'hasMeasured'>;
+  readonly timer: Pick<RoundTimer, 'unitMs' | 'elapsedMs' | 'startMs' | 'hasMeasured'>;
   readonly placement: Placement;
   readonly prober: Pick<Prober, 'queueFor'>;
 }
@@ -50,8 +51,15 @@ export class Scheduler {
   #probedMs = 0;
   #roundsWithoutService = 0;
 
+  /** The part of the usual length that other lives have had or will get. */
+  readonly #elsewhereMs: number;
+
   constructor(private readonly context: SchedulerContext) {
-    this.#accounts = familiesOf(context.plan).map((family) => ({ family, queue: this.#queueOf(family), spentMs: 0 }));
+    const { plan, timer } = context;
+    const youngMs = youngLivesOf(plan, timer.startMs).ms;
+    this.#elsewhereMs = (plan.life?.spentMs ?? 0) + youngMs;
+    const families = withTimeSetAside(familiesOf(plan), youngMs, timer.unitMs);
+    this.#accounts = families.map((family) => ({ family, queue: this.#queueOf(family), spentMs: 0 }));
   }
 
   /** The expected time until the load ends. Without --time, it lasts until nothing is owed. */
@@ -60,7 +68,7 @@ export class Scheduler {
     const { unitMs, elapsedMs } = timer;
     const untilLimitMs = loadLimitMs(plan) - elapsedMs;
     if (!isOpenEnded(plan)) return untilLimitMs;
-    const usualMs = usualLoadMs(plan, { unitMs, probedMs: this.#probedMs }) - elapsedMs;
+    const usualMs = usualLoadMs(plan, { unitMs, probedMs: this.#probedMs }) - this.#elsewhereMs - elapsedMs;
     const isStuck = this.#roundsWithoutService >= ROUNDS_UNTIL_STUCK;
     return Math.min(untilLimitMs, Math.max(usualMs, isStuck ? 0 : this.#owedMs));
   }

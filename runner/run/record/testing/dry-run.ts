@@ -44,7 +44,7 @@ export async function dryRun(plan: StoredPlan, system: DrySystem = {}) {
   const places = new Places(recording.run, system.workload?.fixedKeys);
   if (leader !== null) Object.assign(places.whole.leaders, { hasSeen: true, latest: leader });
 
-  const timer = { unitMs: electionMs, elapsedMs: 0, hasMeasured: leader !== null };
+  const timer = { unitMs: electionMs, elapsedMs: 0, startMs: 0, hasMeasured: leader !== null };
   const effects = new Set<string>();
   const placement = new Placement(recording, places, { has: () => true }, timer);
   const scheduler = new Scheduler({ plan, timer, placement, prober: NO_PROBE });

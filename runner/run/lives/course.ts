@@ -1,0 +1,44 @@
+/** What a life has played, as its notes tell it. */
+import type { CrashPoint } from '../../../src/history/crash-points.js';
+import { phaseStart, roundEndNote, roundStartNote } from '../../../src/history/notes.js';
+import type { Op } from '../../../src/history/op.js';
+import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import type { Round } from '../../store/rounds.js';
+import type { Plan } from '../../store/schema.js';
+
+export interface PlayedRound {
+  readonly start: RoundStart;
+  readonly end: RoundEnd | undefined;
+  /** Undefined for a probe. */
+  readonly planned: Round | undefined;
+  readonly fromNs: number;
+  /** The time until the next round, or the end of the load. */
+  readonly ms: number;
+}
+
+export interface Course {
+  /** When the load began, and how long it lasted. */
+  readonly startMs: number;
+  readonly loadMs: number;
+  readonly rounds: readonly PlayedRound[];
+}
+
+export function courseOf(plan: Pick<Plan, 'rounds'>, notes: readonly Op[]): Course {
+  const lastNs = notes.at(-1)?.time ?? 0;
+  const startNs = phaseStart(notes, 'load')?.time ?? lastNs;
+  const endNs = (phaseStart(notes, 'heal') ?? phaseStart(notes, 'final'))?.time ?? lastNs;
+  const starts = notes.filter((op) => roundStartNote(op) !== undefined);
+  const ends = notes.flatMap((op) => roundEndNote(op) ?? []);
+  const rounds = starts.map(({ time, value }, i): PlayedRound => {
+    const start = value as RoundStart;
+    const ms = ((starts[i + 1]?.time ?? endNs) - time) / NS_PER_MS;
+    return { start, end: ends[i], planned: plan.rounds?.[start.planned ?? -1], fromNs: time, ms };
+  });
+  return { startMs: startNs / NS_PER_MS, loadMs: (endNs - startNs) / NS_PER_MS, rounds };
+}
+
+/** The points that nodes have reached or were crashed at. */
+export function pointsSeen({ rounds }: Course): readonly CrashPoint[] {
+  return rounds.flatMap(({ end }) => [...(end?.points?.discovered ?? []), ...(end?.points?.crashed ?? [])]);
+}

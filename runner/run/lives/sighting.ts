@@ -1,0 +1,95 @@
+/** What is known about the finding that leads in one life, so that it can be compared with those of other lives. */
+import { pointIn, type CrashPoint } from '../../../src/history/crash-points.js';
+import type { RecordedFault } from '../../../src/history/faults.js';
+import type { WorkloadOperations } from '../../../src/plugin/operation.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import { leadingIncident, type Incident } from '../../analysis/incident.js';
+import { runFindings } from '../../store/run-findings.js';
+import type { Plan, StoredResults } from '../../store/schema.js';
+import type { Course } from './course.js';
+
+/** The faults with these needs take away or damage what a node has written. */
+const DISK_NEEDS: readonly string[] = ['power-loss', 'disk-damage', 'full-disk', 'slow-disk'];
+
+export interface Sighting {
+  /** The name of the leading finding, and those of the others in the same life. */
+  readonly name: string;
+  readonly symptoms: readonly string[];
+  readonly isKnown: boolean;
+  /** The last fault before it. Undefined if it came before all faults. */
+  readonly fault: Circumstances | undefined;
+  /** The operation that showed it, if the load can do without that one. */
+  readonly operation: string | undefined;
+}
+
+export interface Circumstances {
+  readonly nemesis: string;
+  readonly sequence: string | undefined;
+  readonly point: CrashPoint | undefined;
+  /** Whether any fault of that round could harm the data on a disk. */
+  readonly harmsDisk: boolean;
+}
+
+interface Evidence {
+  readonly plan: Pick<Plan, 'nemesisTraits'>;
+  readonly results: StoredResults;
+  readonly history: AnalyzedHistory;
+  readonly course: Course;
+  readonly operations: WorkloadOperations;
+}
+
+/** Undefined unless the life is invalid. */
+export function sightingOf(evidence: Evidence): Sighting | undefined {
+  const { results, history, operations } = evidence;
+  if (results.verdict !== 'invalid') return undefined;
+  const all = runFindings(results) ?? [];
+  const isKnown = results.besidesKnown !== undefined;
+  const [name = results.headline, ...symptoms] = all
+    .filter(({ knownAs }) => isKnown || knownAs === undefined)
+    .map((finding) => finding.name);
+  const incident = leadingIncident(results, history);
+  const operation = suspectsOf(incident, history).find((f) => operations[f]?.optional === true);
+  return { name, symptoms, isKnown, fault: circumstancesOf(incident, evidence), operation };
+}
+
+/** A system that is stuck has no incident, but its load has ended with the round that it did not recover from. */
+function circumstancesOf(incident: Incident | undefined, evidence: Evidence): Circumstances | undefined {
+  const { plan, history, course } = evidence;
+  const before = history.faults.filter((fault) => history.onsetOf(fault) <= (incident?.at.time ?? Infinity));
+  const last = before.at(-1);
+  if (last === undefined) return undefined;
+  const round = course.rounds.findLast(({ fromNs }) => fromNs <= last.from);
+  // A loss may show only some rounds after its cause.
+  const sinceNs = Math.min(round?.fromNs ?? last.from, incident?.from.time ?? Infinity);
+  const harmsDisk = ({ nemesis, to }: RecordedFault): boolean =>
+    to >= sinceNs && plan.nemesisTraits[nemesis]?.needs.some((need) => DISK_NEEDS.includes(need)) === true;
+  return {
+    nemesis: last.nemesis,
+    sequence: round?.start.sequence,
+    point: pointIn(last.details),
+    harmsDisk: before.some(harmsDisk),
+  };
+}
+
+/** The operation with the wrong answer, or those that a node had left unanswered when it failed. */
+function suspectsOf(incident: Incident | undefined, history: AnalyzedHistory): readonly string[] {
+  if (incident?.sign !== 'failure') return incident?.wrong === undefined ? [] : [incident.wrong.invoke.f];
+  const { time } = incident.at;
+  const [first] = history.unknownOutcomes;
+  return first !== undefined && first.invoke.time <= time ? [first.invoke.f] : [];
+}
+
+/**
+ * Whether a sighting is another of the same bug. One bug shows under many faults and often under several names, so
+ * faults tell two apart only where they are of a different nature.
+ */
+export function isSameBug(earlier: Sighting, later: Sighting): boolean {
+  // What needs no fault shows under any, and what else was found beside it may have its own cause.
+  if (earlier.fault === undefined || later.fault === undefined) return earlier.name === later.name;
+  if (earlier.fault.harmsDisk !== later.fault.harmsDisk) return false;
+  return namesOf(earlier).includes(later.name) || namesOf(later).includes(earlier.name);
+}
+
+export function namesOf({ name, symptoms }: Sighting): readonly string[] {
+  return [name, ...symptoms];
+}
