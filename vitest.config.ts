@@ -38,6 +38,8 @@ const COMMON = {
     NODE_EXTRA_CA_CERTS: '',
     REGISTRY_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '',
     FAULTLINE_PULL: 'never',
+    // A test of one bug is done once it has found that. The tests of lives ask for more.
+    FAULTLINE_LIVES: '1',
   },
   // These only end a hang. A busy machine can make a test several times slower.
   testTimeout: 120_000,

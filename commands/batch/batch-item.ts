@@ -20,8 +20,10 @@ import { CHUNK_RUNS, chunkSeed, chunksOf, type Chunk } from '../search/chunks.js
 import type { CliContext } from '../../runner/shared/context.js';
 import { defined } from '../../runner/shared/defined.js';
 import { isCheckedDuringLoad } from '../../runner/store/checked-load.js';
+import type { FurtherFinding } from '../../runner/store/batch-record.js';
 import { hasFailedOnlyAtHolds } from '../../runner/store/failed-holds.js';
 import { runFindings } from '../../runner/store/run-findings.js';
+import { otherFindingsOf, RunFolder } from '../../runner/store/run-folder.js';
 import { playedFaults, type RunRow } from '../../runner/store/run-row.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
 import type { Tally } from '../../runner/store/searches.js';
@@ -92,6 +94,7 @@ export interface ItemResult extends Pick<
   | 'headline'
   | 'found'
   | 'findings'
+  | 'further'
   | 'besidesKnown'
   | 'proof'
   | 'evidence'
@@ -239,13 +242,27 @@ export function resultOf({ folder, plan, results }: FinishedRun): ItemResult {
     ...textsOf(results),
     ...defined({ found: foundText(results), evidence, caveat, tests: reportedTests(results) }),
     ...defined({ findings: runFindings(results), besidesKnown, played: playedFaults(plan, results) }),
-    ...defined({ portion: portionOf(results) }),
+    ...defined({ portion: portionOf(results), further: furtherFindings(folder, results) }),
     ...(shown !== results && { named: textsOf(shown) }),
     seed,
     dir: shortPath(folder.dir),
     command: hasFailedOnlyAtHolds(results) ? replayCommand(folder.dir) : command,
     code,
   };
+}
+
+/** Undefined unless other lives of the run have shown findings of their own. */
+function furtherFindings(lead: RunFolder, stored: FinishedRun['results']): readonly FurtherFinding[] | undefined {
+  const further = otherFindingsOf(lead, stored).map(({ name, verdict, isKnown, dir }): FurtherFinding => {
+    const folder = RunFolder.open(dir);
+    const results = folder.results();
+    const shown = namedResults(results);
+    // The known findings of a later life are those that it went on past.
+    const findings = runFindings(results)?.filter(({ knownAs }) => isKnown ?? knownAs === undefined) ?? [];
+    const texts = { ...textsOf(results), ...(shown !== results && { named: textsOf(shown) }) };
+    return { name, verdict, ...defined({ isKnown }), ...texts, findings, dir: shortPath(dir), command: replayCommand(dir) };
+  });
+  return further.length === 0 ? undefined : further;
 }
 
 /** A whole run may test what the parts beside it have left. */

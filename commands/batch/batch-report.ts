@@ -59,11 +59,15 @@ export function reportOf(records: readonly [BatchRecord, ...BatchRecord[]], sour
 
 /** The run with other names for its folders. A folder for which `place` has no name is left out. */
 export function withPlaces(
-  { dir, search, ...run }: RecordedRun,
+  { dir, search, further, ...run }: RecordedRun,
   place: (dir: string) => string | undefined,
   keepsScenarios = true,
 ): RecordedRun {
-  return { ...run, ...defined({ dir: dir && place(dir), search: search && withDirs(search, place, keepsScenarios) }) };
+  const placed = further?.map(({ dir: own, ...finding }) => ({ ...finding, ...defined({ dir: own && place(own) }) }));
+  return {
+    ...run,
+    ...defined({ dir: dir && place(dir), search: search && withDirs(search, place, keepsScenarios), further: placed }),
+  };
 }
 
 export function shardText({ part, of }: Shard): string {

@@ -16,7 +16,7 @@ import { ReadTimer } from '../../runner/formats/read-timer.js';
 import { summaryText } from '../../runner/report/console/summary.js';
 import type { NextStep } from '../../runner/shared/answer.js';
 import { readRunHistory } from '../../runner/run/read-run.js';
-import { nextSteps, reportRun } from '../../runner/run/report.js';
+import { nextSteps, noteOtherFindings, reportRun } from '../../runner/run/report.js';
 import { openOutline } from '../open/open-outline.js';
 import { controllerOf, goesOn } from '../server/controller.js';
 import { storedLogs } from '../../runner/store/log-growth.js';
@@ -74,6 +74,7 @@ export async function checkRun(
   warnOfTornLine(read?.torn, context);
 
   const earlier = earlierRun(folder, context);
+  noteOtherFindings('check', folder, earlier.results, context);
   const found = withProjectFound(stored, folder, earlier, context);
   const played = await withTestsOfRun(found, history, earlier);
   const target = await openOutline(played);

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { EXIT } from '../../src/errors.js';
 import { flag, option, text, usageError } from '../../src/options/option-spec.js';
 import { writeBundle } from '../bundle/bundle.js';
+import { noteOtherFindings } from '../../runner/run/report.js';
 import { notice, type CliContext } from '../../runner/shared/context.js';
 import { setInvocation } from '../../runner/shared/invocation.js';
 import { parseFlags } from '../../runner/shared/load-options.js';
@@ -58,6 +59,7 @@ export function bundleCommand(context: CliContext, done: (code: number) => void)
         ...files.map((name) => `  ${name}`),
       ];
       notice(context, lines.map(printable).join('\n'));
+      noteOtherFindings('bundle', folder, folder.results(), context);
       done(EXIT.valid);
     });
 }

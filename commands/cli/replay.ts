@@ -18,6 +18,7 @@ import { exitCodeOf, worstExitCode } from '../../runner/run/judge/judge.js';
 import { noteUnkept } from '../../runner/run/keep-running.js';
 import { readRunHistory } from '../../runner/run/read-run.js';
 import { faultsOf } from '../../runner/run/record/script.js';
+import { noteOtherFindings } from '../../runner/run/report.js';
 import { runAndStore, type HeldRun, type StoreOptions } from '../../runner/run/run.js';
 import type { Target } from '../../runner/run/target.js';
 import { notice, type CliContext } from '../../runner/shared/context.js';
@@ -77,6 +78,7 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
       // The path may be `latest`, which will point at the replay.
       const folder = RunFolder.open(realpathSync(RunFolder.open(path).dir));
       const earlier = earlierRun(folder, context);
+      noteOtherFindings('replay', folder, earlier.results, context);
       const stored = {
         ...withSecretOptions(folder.fullPlan(), context),
         ...defined({ keepRunning: options.keepRunning }),

@@ -13,6 +13,7 @@ import { clusters } from '../../runner/registry/built-ins.js';
 import { withStoredLinks } from '../../runner/run/plan/parts.js';
 import { useStoredPlugins } from '../../runner/run/plan/stored-plugins.js';
 import { exitCodeOf } from '../../runner/run/judge/judge.js';
+import { noteOtherFindings } from '../../runner/run/report.js';
 import { runAndStore } from '../../runner/run/run.js';
 import { Pool } from '../search/pool.js';
 import type { RecordedRun } from '../search/shrink/real/attempt.js';
@@ -58,6 +59,7 @@ export function shrinkCommand(context: CliContext, done: (code: number) => void)
       const folder = RunFolder.open(realpathSync(RunFolder.open(path).dir));
       const stored = withSecretOptions(folder.fullPlan(), context);
       const results = folder.results();
+      noteOtherFindings('shrink', folder, results, context);
       if (stored.app !== undefined)
         throw usageError(
           `${path}: a run with --app cannot be shrunk, because it already shows the smallest round that failed`,

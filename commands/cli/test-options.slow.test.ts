@@ -98,7 +98,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   budget: ['2m', { runs: '3' }],
   revision: ['v1'],
   failFast: [true],
-  lives: ['3'],
+  lives: [3],
   known: ['assert(a, b) failed'],
   verbose: [true],
   dryRun: [true],

@@ -1,4 +1,4 @@
-import type { ReportedTest } from '../store/batch-record.js';
+import type { FurtherFinding, ReportedTest } from '../store/batch-record.js';
 import type { FlakyEntry } from '../store/flaky.js';
 import type { Portion } from '../store/portion.js';
 import type { RunFinding } from '../store/run-findings.js';
@@ -26,6 +26,8 @@ export interface ReportedRun {
   /** The kinds of violation, such as "stale read: 4 keys". */
   readonly found?: string;
   readonly findings?: readonly RunFinding[];
+  /** The findings of its other lives. */
+  readonly further?: readonly FurtherFinding[];
   /** The values of --known. If they name all findings, the verdict on the rest of the run decides its outcome. */
   readonly known?: readonly string[];
   readonly besidesKnown?: 'valid' | 'unknown';

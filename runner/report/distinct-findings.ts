@@ -76,7 +76,7 @@ function clearestFirst(a: Occurrence, b: Occurrence): number {
 export function storedRunsOf({ runs }: Pick<ReportedBatch, 'runs'>): readonly RunWithFindings[] {
   return runs
     .filter(({ expected }) => expected === 'valid')
-    .flatMap((run) => (run.search === undefined ? run : storedRunsOfSearch(run.search)));
+    .flatMap((run) => (run.search === undefined ? [run, ...(run.further ?? [])] : storedRunsOfSearch(run.search)));
 }
 
 /** Whether the findings of a batch account for the failure of this run. */

@@ -11,13 +11,13 @@ import type { NextStep } from '../shared/answer.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { reportFailure } from '../shared/failure.js';
 import { diskError } from '../shared/full-disk.js';
-import { andList, formatDuration, plural, shellWord } from '../shared/text.js';
+import { andList, formatDuration, plural, printable, shellWord } from '../shared/text.js';
 import { testedText } from '../report/tested.js';
 import { systemName } from '../store/deployed.js';
 import { failedHolds } from '../store/failed-holds.js';
 import { faultNames } from '../store/fault-names.js';
 import { assumedElectionMs, expectedLoadMs } from '../store/round-length.js';
-import { FILES, type RunFolder } from '../store/run-folder.js';
+import { FILES, otherFindingsOf, type RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { clientNodesOf } from '../store/tiers.js';
 import { awaitsFailover, isOpenEnded } from '../store/timing.js';
@@ -77,6 +77,19 @@ export function nextSteps({ folder, plan, results }: FinishedRun): readonly Next
     ['repeat', replays ? replayCommand(folder.dir) : plan.command],
     ...(results.verdict === 'invalid' && plan.deployed ? [['share', `faultline bundle ${run}`] as const] : []),
   ];
+}
+
+/** Tells the user of a command for one life, such as `replay`, how to apply it to the other findings of the run. */
+export function noteOtherFindings(
+  command: string,
+  folder: RunFolder,
+  results: Partial<StoredResults> | undefined,
+  context: CliContext,
+): void {
+  const others = otherFindingsOf(folder, results ?? {});
+  if (others.length === 0) return;
+  const lines = others.map(({ name, dir }) => `  ${printable(name)}: faultline ${command} ${shellWord(shortPath(dir))}`);
+  notice(context, ['This is the life with the first finding of its run. For the others, use:', ...lines].join('\n'));
 }
 
 export function replayCommand(dir: string): string {

@@ -30,6 +30,19 @@ const testSchema = z.object({
 });
 export type ReportedTest = z.infer<typeof testSchema>;
 
+/** A finding that has not given the verdict of its run, with the life that shows it. */
+const furtherFindingSchema = z.object({
+  name: z.string(),
+  verdict: z.enum(['invalid', 'stuck']),
+  isKnown: z.literal(true).exactOptional(),
+  ...textsSchema.shape,
+  named: textsSchema.exactOptional(),
+  findings: runFindingsSchema,
+  dir: z.string().exactOptional(),
+  command: z.string(),
+});
+export type FurtherFinding = z.infer<typeof furtherFindingSchema>;
+
 const recordedRunSchema = z.object({
   name: z.string(),
   entry: z.string().exactOptional(),
@@ -44,6 +57,7 @@ const recordedRunSchema = z.object({
   found: z.string().exactOptional(),
   besidesKnown: resultsSchema.shape.besidesKnown,
   findings: runFindingsSchema.exactOptional(),
+  further: z.array(furtherFindingSchema).readonly().exactOptional(),
   /** The values of --known. */
   known: z.array(z.string()).readonly().exactOptional(),
   played: runRowSchema.shape.played,

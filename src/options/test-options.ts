@@ -443,7 +443,7 @@ export const TEST_OPTIONS = {
     help: 'start at most this many fresh clusters in a run, to find further bugs and those of young clusters',
     defaultText: '12, and 1 with --fail-fast or on nodes that have your data',
     ...count(1, 100),
-    repeatIn: 'batch',
+    repeatIn: 'none',
   },
   known: {
     flag: '--known <finding>',

@@ -18,7 +18,7 @@ export async function run(
   const code = await main(argv, {
     out: (text) => void (out += text),
     err: (text) => void (err += text),
-    environment,
+    environment: { FAULTLINE_LIVES: '1', ...environment },
     signal: new AbortController().signal,
     terminal: false,
     columns: Number(environment['COLUMNS'] ?? 100),

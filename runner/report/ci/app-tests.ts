@@ -3,7 +3,7 @@ import { groupBy } from '../../../src/history/group-by.js';
 import { knownFindings } from '../../analysis/results.js';
 import { defined } from '../../shared/defined.js';
 import { isKnown } from '../../shared/findings.js';
-import { plural } from '../../shared/text.js';
+import { plural, shellWord } from '../../shared/text.js';
 import { APP_WORKLOAD, type TestResult } from '../../store/app-tests.js';
 import type { ReportedTest } from '../../store/batch-record.js';
 import { NodeNames } from '../../store/node-names.js';
@@ -48,16 +48,26 @@ function roundText(test: TestResult, results: StoredResults): string {
 }
 
 /**
- * Splits a run into its tests. The run itself follows if no test accounts for its verdict, as when it was stuck. A run
+ * Splits a run into its tests, or its findings. The run itself follows if no test accounts for its verdict, as when it was stuck. A run
  * that must find a known bug stays whole, because only the run has that expectation.
  */
 export function casesOf(run: ReportedRun): readonly ReportedRun[] {
   const { tests = [], expected } = run;
   const verdict = run.besidesKnown ?? run.verdict;
-  if (tests.length === 0 || expected !== 'valid') return [run];
+  if (tests.length === 0 || expected !== 'valid') return [run, ...furtherCasesOf(run)];
   const isAccountedFor = verdict === 'valid' || tests.some((test) => countedVerdict(test) === verdict);
   const cases = [...tests.map((test) => caseOf(test, run)), ...(isAccountedFor ? [] : [run])];
   return cases.map((one) => ({ ...one, durationMs: run.durationMs / cases.length }));
+}
+
+function furtherCasesOf({ name, further = [], seed, expected, tested }: ReportedRun): readonly ReportedRun[] {
+  return further.map(({ isKnown, ...finding }) => ({
+    ...finding,
+    ...{ seed, expected, durationMs: 0, ...defined({ tested }) },
+    name: `${name}: ${finding.name}`,
+    outcome: isKnown ? 'passed' : 'failed',
+    command: finding.dir === undefined ? finding.command : `faultline replay ${shellWord(finding.dir)}`,
+  }));
 }
 
 function countedVerdict(test: ReportedTest): ReportedTest['verdict'] {

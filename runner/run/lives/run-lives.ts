@@ -4,6 +4,7 @@ import type { CrashPoint } from '../../../src/history/crash-points.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { livesText } from '../../report/console/lives.js';
 import { notice, type CliContext } from '../../shared/context.js';
+import { defined } from '../../shared/defined.js';
 import { diskError } from '../../shared/full-disk.js';
 import { budgetLeftMs, withSpentBudget } from '../../store/budget.js';
 import { LIVES_FOLDER } from '../../store/lives.js';
@@ -195,12 +196,15 @@ class Series {
     const results = isAlone ? lead.results : resultsOfRun(lead.results, last, all, this.#tally);
     const unshown = [...this.#kept].filter((life) => !life.folder.has(FILES.report));
     if (!isAlone) lead.folder.reviseResults(results);
+    const { known = [] } = first.plan;
     const root = options.root ?? 'results';
     if (options.isLatest !== false) lead.folder.markLatest(root);
     for (const life of this.#kept) {
       const own = life === lead ? results : life.results;
       const row = runRow(relative(resolve(root), life.folder.dir), life.plan, life.run, own);
-      this.#index(life === lead ? row : withoutEntry(row));
+      // What a life only went on past is not known to the user.
+      const findings = row.findings?.filter(({ knownAs }) => knownAs?.some((name) => known.includes(name)) ?? true);
+      this.#index(life === lead ? row : withoutEntry({ ...row, ...defined({ findings }) }));
       const isToShow = unshown.includes(life) && (life === lead || life.results.verdict === 'invalid');
       if (isToShow) await present({ ...life, results: own }, options, context);
       else if (!life.folder.has(FILES.report)) await reportRun(life.folder, { ...life, results: own }, context);

@@ -1,9 +1,11 @@
 /** What is known about the finding that leads in one life, so that it can be compared with those of other lives. */
 import { pointIn, type CrashPoint } from '../../../src/history/crash-points.js';
+import { KEY_CAME_BACK } from '../../../src/history/deletes.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import type { WorkloadOperations } from '../../../src/plugin/operation.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { leadingIncident, type Incident } from '../../analysis/incident.js';
+import { LOST } from '../../analysis/lost-write.js';
 import { runFindings } from '../../store/run-findings.js';
 import type { Plan, StoredResults } from '../../store/schema.js';
 import type { Course } from './course.js';
@@ -11,11 +13,18 @@ import type { Course } from './course.js';
 /** The faults with these needs take away or damage what a node has written. */
 const DISK_NEEDS: readonly string[] = ['power-loss', 'disk-damage', 'full-disk', 'slow-disk'];
 
+/** Once the replicas of a system have diverged, it may show any of these. */
+const DIVERGENCE: readonly string[] = [LOST, KEY_CAME_BACK, 'replicas-disagree', 'two-leaders', 'reused-term'];
+
+/** A node has failed or the system is stuck, its state has gone wrong for good, or an answer was wrong. */
+type Nature = 'failure' | 'divergence' | 'answer';
+
 export interface Sighting {
   /** The name of the leading finding, and those of the others in the same life. */
   readonly name: string;
   readonly symptoms: readonly string[];
   readonly isKnown: boolean;
+  readonly nature: Nature;
   /** The last fault before it. Undefined if it came before all faults. */
   readonly fault: Circumstances | undefined;
   /** The operation that showed it, if the load can do without that one. */
@@ -49,7 +58,13 @@ export function sightingOf(evidence: Evidence): Sighting | undefined {
     .map((finding) => finding.name);
   const incident = leadingIncident(results, history);
   const operation = suspectsOf(incident, history).find((f) => operations[f]?.optional === true);
-  return { name, symptoms, isKnown, fault: circumstancesOf(incident, evidence), operation };
+  const nature = natureOf(all[0]?.kind ?? '', incident);
+  return { name, symptoms, isKnown, nature, fault: circumstancesOf(incident, evidence), operation };
+}
+
+function natureOf(kind: string, incident: Incident | undefined): Nature {
+  if (DIVERGENCE.includes(kind)) return 'divergence';
+  return incident === undefined || incident.sign === 'failure' ? 'failure' : 'answer';
 }
 
 /** A system that is stuck has no incident, but its load has ended with the round that it did not recover from. */
@@ -87,7 +102,12 @@ export function isSameBug(earlier: Sighting, later: Sighting): boolean {
   // What needs no fault shows under any, and what else was found beside it may have its own cause.
   if (earlier.fault === undefined || later.fault === undefined) return earlier.name === later.name;
   if (earlier.fault.harmsDisk !== later.fault.harmsDisk) return false;
-  return namesOf(earlier).includes(later.name) || namesOf(later).includes(earlier.name);
+  if (namesOf(earlier).includes(later.name) || namesOf(later).includes(earlier.name)) return true;
+  const [first, second] = [earlier.fault.point?.path, later.fault.point?.path];
+  if (first !== undefined && second !== undefined && first !== second) return false;
+  if (earlier.nature === 'failure' || later.nature === 'failure') return false;
+  // A node that has lost data may give any wrong answer.
+  return earlier.fault.harmsDisk || (earlier.nature === 'divergence' && later.nature === 'divergence');
 }
 
 export function namesOf({ name, symptoms }: Sighting): readonly string[] {
