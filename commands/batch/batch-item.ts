@@ -260,7 +260,15 @@ function furtherFindings(lead: RunFolder, stored: FinishedRun['results']): reado
     // The known findings of a later life are those that it went on past.
     const findings = runFindings(results)?.filter(({ knownAs }) => isKnown ?? knownAs === undefined) ?? [];
     const texts = { ...textsOf(results), ...(shown !== results && { named: textsOf(shown) }) };
-    return { name, verdict, ...defined({ isKnown }), ...texts, findings, dir: shortPath(dir), command: replayCommand(dir) };
+    return {
+      name,
+      verdict,
+      ...defined({ isKnown }),
+      ...texts,
+      findings,
+      dir: shortPath(dir),
+      command: replayCommand(dir),
+    };
   });
   return further.length === 0 ? undefined : further;
 }

@@ -44,7 +44,11 @@ export async function copyRun(from: RunFolder, to: string, project: BundledProje
   );
   writeJson(FILES.plan, movedPlan(publicPlan(plan), project));
   // A bundle reports one finding.
-  writeJson(FILES.results, { ...hideInRecord(from.results()), lives: undefined, ...(hadSecrets && { sawSecrets: true }) });
+  writeJson(FILES.results, {
+    ...hideInRecord(from.results()),
+    lives: undefined,
+    ...(hadSecrets && { sawSecrets: true }),
+  });
   for (const name of allLogsOf(from.dir).filter((each) => from.has(each)))
     await copyLines(from.path(name), join(to, name), (text) => clean(hide(hideInCode(text))));
   if (from.has(MESSAGES_FILE))

@@ -88,7 +88,9 @@ export function noteOtherFindings(
 ): void {
   const others = otherFindingsOf(folder, results ?? {});
   if (others.length === 0) return;
-  const lines = others.map(({ name, dir }) => `  ${printable(name)}: faultline ${command} ${shellWord(shortPath(dir))}`);
+  const lines = others.map(
+    ({ name, dir }) => `  ${printable(name)}: faultline ${command} ${shellWord(shortPath(dir))}`,
+  );
   notice(context, ['This is the life with the first finding of its run. For the others, use:', ...lines].join('\n'));
 }
 

@@ -168,7 +168,10 @@ export class RunFolder {
 
 /** The findings of a run whose proofs are in the folders of other lives, as far as those still exist. */
 export function otherFindingsOf(folder: RunFolder, { lives }: Partial<StoredResults>) {
-  const all = (lives?.findings ?? []).map((finding) => ({ ...finding, dir: resolve(folder.dir, '..', basename(finding.folder)) }));
+  const all = (lives?.findings ?? []).map((finding) => ({
+    ...finding,
+    dir: resolve(folder.dir, '..', basename(finding.folder)),
+  }));
   return all.filter(({ dir }) => basename(dir) !== basename(folder.dir) && isRunFolder(dir));
 }
 

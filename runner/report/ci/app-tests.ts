@@ -48,8 +48,8 @@ function roundText(test: TestResult, results: StoredResults): string {
 }
 
 /**
- * Splits a run into its tests, or its findings. The run itself follows if no test accounts for its verdict, as when it was stuck. A run
- * that must find a known bug stays whole, because only the run has that expectation.
+ * Splits a run into its findings or its tests. The run itself follows if no test accounts for its verdict, as when it
+ * was stuck. A run that must find a known bug stays whole, because only the run has that expectation.
  */
 export function casesOf(run: ReportedRun): readonly ReportedRun[] {
   const { tests = [], expected } = run;
