@@ -6,6 +6,7 @@ import { livesText } from '../../report/console/lives.js';
 import { notice, type CliContext } from '../../shared/context.js';
 import { defined } from '../../shared/defined.js';
 import { diskError } from '../../shared/full-disk.js';
+import { wholeMemory } from '../../shared/room.js';
 import { budgetLeftMs, withSpentBudget } from '../../store/budget.js';
 import { LIVES_FOLDER } from '../../store/lives.js';
 import { FILES } from '../../store/run-folder.js';
@@ -14,6 +15,8 @@ import { runRow, withoutEntry, type RunRow } from '../../store/run-row.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import { youngLivesOf } from '../../store/young-lives.js';
+import { operationsFitting } from '../plan/capacity.js';
+import { LEAST_TIME_MS } from '../plan/families.js';
 import { nextSteps, reportRun, summaryOptions } from '../report.js';
 import { playLife, present, runAndStore, warn, type HeldRun, type JudgedLife, type StoreOptions } from '../run.js';
 import type { Target } from '../target.js';
@@ -41,7 +44,11 @@ export function runLives(
   if (most === 1 || !mayLiveAgain(target, plan)) return runAndStore(target, plan, options, context);
   const hasYoung = isOpenEnded(plan) && plan.sequences !== undefined && (plan.part ?? plan.budget) === undefined;
   const life = { number: 1, ...(hasYoung && { young: Math.min(MAX_YOUNG, most - 1) }) };
-  return new Series(target, options, context, most).run({ ...plan, life });
+  return new Series(target, options, context, most).run({
+    ...plan,
+    ...(affordsCheck(plan) && { checksDuringLoad: true }),
+    life,
+  });
 }
 
 /** A simulated search has a cluster for each seed, and each test of an application ends by itself. */
@@ -50,6 +57,13 @@ function mayLiveAgain({ provider, test }: Target, plan: StoredPlan): boolean {
   if (failFast === true || keepRunning === true || provider.virtual !== undefined || test.hasFixedFaults) return false;
   const isDisposable = ownership.processes === 'ours' && ownership.data === 'disposable';
   return isDisposable && (families !== undefined || nemeses.length === 0);
+}
+
+/** Whether a finding should end a life under --time. The check during the load keeps the events as objects. */
+function affordsCheck({ timeMs, rate, parallel = 1 }: StoredPlan): boolean {
+  const operations = (rate * timeMs) / 1000;
+  const fits = rate > 0 && operations <= operationsFitting(wholeMemory(), { keepsObjects: true, parallel });
+  return fits && timeMs >= LEAST_TIME_MS.usual;
 }
 
 /** A life that has ended, with what it has played. */
