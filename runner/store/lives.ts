@@ -17,7 +17,7 @@ export const lifeSchema = z.object({
   spentMs: z.number().exactOptional(),
   /** The length of an election, and how it was measured. */
   election: z.object({ ms: z.number(), from: z.enum(['leader', 'outage']) }).exactOptional(),
-  /** The points that have had their turn or are left out, by the tier and the sort of their round. */
+  /** The points that have had their turn, by the tier and the sort of their round. */
   points: z
     .array(
       z.object({
@@ -28,6 +28,8 @@ export const lifeSchema = z.object({
     )
     .readonly()
     .exactOptional(),
+  /** The kinds of file at whose points no node is crashed. */
+  withoutFiles: z.array(z.string()).readonly().exactOptional(),
   /** The operations that the load leaves out. */
   withoutOperations: z.array(z.string()).readonly().exactOptional(),
 });

@@ -18,6 +18,8 @@ export interface Trap {
   /** If set, no other point counts. */
   readonly only?: readonly FilePoint[] | undefined;
   readonly except: readonly FilePoint[];
+  /** The kinds of file at which it never stops. */
+  readonly exceptFiles?: readonly string[] | undefined;
   /** Whether syncs are points. They matter only if the power is cut. */
   readonly hasSyncs: boolean;
   /** Whether it also stops at the kinds of file that have never been seen to hold data. */

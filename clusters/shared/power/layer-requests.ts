@@ -37,6 +37,7 @@ const points = z.array(filePointSchema).readonly();
 const trap = z.object({
   only: points.optional(),
   except: points,
+  exceptFiles: z.array(z.string()).readonly().optional(),
   hasSyncs: z.boolean(),
   takesEmpty: z.boolean(),
   steps: z.array(filePointSchema.shape.step).readonly().optional(),

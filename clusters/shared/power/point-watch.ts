@@ -71,8 +71,9 @@ export class PointWatch {
     if (this.#trap === undefined || this.#seen.size >= MOST_POINTS) return undefined;
     if (PID_FILE.test(path)) return undefined;
     if (step === 'sync' && !this.#trap.hasSyncs) return undefined;
-    const { fails = false, takesEmpty, steps } = this.#trap;
+    const { fails = false, takesEmpty, steps, exceptFiles } = this.#trap;
     const operation = { step, path: this.#kindOf(path), ...(to !== undefined && { to: this.#kindOf(to) }) };
+    if (exceptFiles?.includes(operation.path) === true) return undefined;
     const plain = fails ? [errorPoint(operation, change)] : crashPoints(operation, change);
     const points = plain.map((point) => this.#counted(point));
     for (const point of points) this.#seen.set(keyOfPoint(point), point);

@@ -40,7 +40,7 @@ const KILLED = {
 const CUT_SHORT = {
   headline: 'The load ended early, for a violation that this check does not confirm.',
   cause: 'Either this check is for a weaker promise, or a checker let a finding stand that later events undid.',
-  advice: 'Repeat the run with the promise that you want to check, or with --time to run the whole load.',
+  advice: 'Repeat the run with the promise that you want to check, or with --time and --lives 1 to run the whole load.',
 };
 
 const NO_TIME_FOR_KILL =

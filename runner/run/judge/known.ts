@@ -62,7 +62,7 @@ function gapOfLoad(results: Evidence['results'] & Pick<StoredResults, 'tests'>):
   if (results.interrupted) return 'it was interrupted';
   // A load of several tests ends early only when each has failed.
   if (results.tests !== undefined || !hasEndedEarly(results)) return undefined;
-  return 'the load ended early, at what then looked like another finding. Set --time to run the whole load';
+  return 'the load ended early, at what then looked like another finding';
 }
 
 function gapOfTests({ tests }: Pick<StoredResults, 'tests'>): string | undefined {

@@ -1,5 +1,4 @@
 /** What a life has played, as its notes tell it. */
-import type { CrashPoint } from '../../../src/history/crash-points.js';
 import { phaseStart, roundEndNote, roundStartNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
@@ -36,9 +35,4 @@ export function courseOf(plan: Pick<Plan, 'rounds'>, notes: readonly Op[]): Cour
     return { start, end: ends[i], planned: plan.rounds?.[start.planned ?? -1], fromNs: time, ms };
   });
   return { startMs: startNs / NS_PER_MS, loadMs: (endNs - startNs) / NS_PER_MS, rounds };
-}
-
-/** The points that nodes have reached or were crashed at. */
-export function pointsSeen({ rounds }: Course): readonly CrashPoint[] {
-  return rounds.flatMap(({ end }) => [...(end?.points?.discovered ?? []), ...(end?.points?.crashed ?? [])]);
 }

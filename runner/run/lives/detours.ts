@@ -1,5 +1,4 @@
 /** How later lives get past a finding that keeps ending them. */
-import type { CrashPoint } from '../../../src/history/crash-points.js';
 import { defined } from '../../shared/defined.js';
 import { nemesesIn, PROBE, SINGLE, type Round } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
@@ -27,16 +26,15 @@ function detoursAround({ name, fault, operation }: Sighting, sightings: readonly
   if (fault === undefined) return operation === undefined ? [past] : [{ sort: 'operation', name: operation }, past];
   const { nemesis, sequence, point } = fault;
   const ofFault: Detour = { sort: 'fault', name: nemesis };
+  if (point !== undefined) return [{ sort: 'file', name: point.path }];
   // By the third time, leaving out less has not helped.
   if (sightings.length > 2) return sightings.every((one) => one.fault?.nemesis === nemesis) ? [ofFault, past] : [past];
-  if (point !== undefined) return [{ sort: 'file', name: point.path }];
   return sequence === undefined || sequence === SINGLE || sequence === PROBE
     ? [ofFault]
     : [{ sort: 'sequence', name: sequence }];
 }
 
-/** `points` are all that the run knows of. */
-export function withDetour<P extends Plan>(plan: P, { sort, name }: Detour, points: readonly CrashPoint[]): P {
+export function withDetour<P extends Plan>(plan: P, { sort, name }: Detour): P {
   const life = plan.life ?? { number: 1 };
   const without = (isLeftOut: (round: Round) => boolean) =>
     defined({ rounds: plan.rounds?.filter((round) => !isLeftOut(round)) });
@@ -53,11 +51,8 @@ export function withDetour<P extends Plan>(plan: P, { sort, name }: Detour, poin
       return { ...plan, ...without(({ sequence }) => sequence === name) };
     case 'fault':
       return { ...plan, ...without((round) => nemesesIn([round]).has(name)) };
-    case 'file': {
-      const inFile = points.filter(({ path }) => path === name);
-      const tables = (life.points ?? []).map((table) => ({ ...table, done: [...table.done, ...inFile] }));
-      return { ...plan, life: { ...life, points: tables } };
-    }
+    case 'file':
+      return { ...plan, life: { ...life, withoutFiles: [...(life.withoutFiles ?? []), name] } };
   }
 }
 

@@ -1,6 +1,5 @@
 import { basename, relative, resolve } from 'node:path';
 import { hintOf, messageOf } from '../../../src/errors.js';
-import type { CrashPoint } from '../../../src/history/crash-points.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { livesText } from '../../report/console/lives.js';
 import { notice, type CliContext } from '../../shared/context.js';
@@ -20,7 +19,7 @@ import { LEAST_TIME_MS } from '../plan/families.js';
 import { nextSteps, reportRun, summaryOptions } from '../report.js';
 import { playLife, present, runAndStore, warn, type HeldRun, type JudgedLife, type StoreOptions } from '../run.js';
 import type { Target } from '../target.js';
-import { courseOf, pointsSeen, type Course } from './course.js';
+import { courseOf, type Course } from './course.js';
 import { detourText, nextDetour, withDetour } from './detours.js';
 import { Findings, type Distinct } from './findings.js';
 import { isCutShort, restOf, youngPlan } from './next-plan.js';
@@ -76,7 +75,6 @@ interface Ended {
 /** The lives of one run. */
 class Series {
   readonly #findings = new Findings<JudgedLife>();
-  readonly #points: CrashPoint[] = [];
   readonly #tally: Tally = { count: 0, young: 0, operations: 0, faults: 0, sequences: [], troubles: [] };
   /** The first life, and those that showed a finding first. Their folders stay where they are. */
   readonly #kept = new Set<JudgedLife>();
@@ -112,7 +110,7 @@ class Series {
     const rest = restOf(plan, course, this.#findings.news.length > 0);
     if (detour === undefined) return rest;
     finding.detours.push(detour);
-    return withDetour(rest, detour, this.#points);
+    return withDetour(rest, detour);
   }
 
   #limit(plan: StoredPlan): string | undefined {
@@ -198,7 +196,6 @@ class Series {
     for (const { start, end } of course.rounds)
       if (end !== undefined && (end.missed ?? end.cutShort) === undefined) tally.sequences.push(start.sequence);
     if (interrupted) tally.stopped = 'it was interrupted';
-    this.#points.push(...pointsSeen(course));
   }
 
   /** The first new finding gives the verdict. `last` are the results of the latest life that was not young. */

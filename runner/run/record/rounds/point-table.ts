@@ -7,6 +7,7 @@ import {
   type FilePoint,
   type PointsNote,
 } from '../../../../src/history/crash-points.js';
+import { defined } from '../../../shared/defined.js';
 
 /** A part of the points. A run may end before the last one, so those that matter most come first. */
 export type Stage = Pick<Trap, 'takesEmpty' | 'steps'>;
@@ -31,6 +32,8 @@ interface TableSetting {
   readonly pinned?: readonly CrashPoint[] | undefined;
   /** The points that have had their turn in earlier lives. */
   readonly done?: readonly CrashPoint[];
+  /** The kinds of file that the run leaves out. */
+  readonly exceptFiles?: readonly string[] | undefined;
   /** How many tables the same round has finished before. */
   readonly pass?: number;
 }
@@ -45,11 +48,13 @@ export class PointTable {
   readonly #crashed: CrashPoint[];
   readonly #ofStarts: Map<string, FilePoint>;
   readonly #pinned: readonly CrashPoint[] | undefined;
+  readonly #exceptFiles: readonly string[] | undefined;
   #stages: readonly Stage[];
 
-  constructor({ roles, ofStarts, stages = [], pinned, done = [], pass = 0 }: TableSetting) {
+  constructor({ roles, ofStarts, stages = [], pinned, done = [], exceptFiles, pass = 0 }: TableSetting) {
     this.#roles = [...roles];
     this.#crashed = [...done];
+    this.#exceptFiles = exceptFiles;
     this.#ofStarts = ofStarts;
     this.#stages = pinned === undefined ? stages : [];
     this.#pinned = pinned;
@@ -84,6 +89,7 @@ export class PointTable {
     return {
       only: this.#pinned?.filter(isInPhase),
       except: [...this.#crashed.filter(isInPhase), ...this.#skippedIn(phase).values()],
+      ...defined({ exceptFiles: this.#exceptFiles }),
       ...(this.#stages[0] ?? ALL),
     };
   }

@@ -39,6 +39,7 @@ export class PointTours {
       ofStarts: fails ? new Map<string, FilePoint>() : ofStarts,
       stages: fails ? ERROR_STAGES : CRASH_STAGES,
       pinned: round.points,
+      exceptFiles: this.recording.plan.life?.withoutFiles,
       done: inherited.flatMap(({ done }) => done),
       pass: current === undefined ? 0 : current.pass + 1,
     });
