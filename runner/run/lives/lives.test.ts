@@ -1,0 +1,133 @@
+import { describe, expect, it } from 'vitest';
+import { planRun } from '../../../tests/support/implied-target.js';
+import type { Round } from '../../store/rounds.js';
+import { youngLivesOf } from '../../store/young-lives.js';
+import { dryRun } from '../record/testing/dry-run.js';
+import type { Course } from './course.js';
+import { nextDetour, withDetour, type Detour } from './detours.js';
+import { Findings } from './findings.js';
+import { isCutShort, restOf, youngPlan } from './next-plan.js';
+import type { Circumstances, Sighting } from './sighting.js';
+
+const CUT: Circumstances = { nemesis: 'partition', sequence: 'depose', point: undefined, harmsDisk: false };
+const POWER: Circumstances = { nemesis: 'power', sequence: 'blackout', point: undefined, harmsDisk: true };
+const at = (path: string): Circumstances => ({
+  ...POWER,
+  point: { phase: 'serving', side: 'after', step: 'write', path },
+});
+
+function seen(name: string, fault?: Circumstances, more: Partial<Sighting> = {}): Sighting {
+  const nature = { 'stale read': 'answer', stuck: 'failure' }[name] ?? 'divergence';
+  return { name, symptoms: [], isKnown: false, nature, fault, operation: undefined, ...more } as Sighting;
+}
+
+function distinct(...sightings: Sighting[]): number {
+  const findings = new Findings<undefined>();
+  for (const [i, sighting] of sightings.entries()) findings.add(sighting, undefined, i + 1);
+  return findings.all.length;
+}
+
+describe('the findings of several lives', () => {
+  it.each([
+    ['one name under two faults', seen('lost write', CUT), seen('lost write', { ...CUT, nemesis: 'kill' })],
+    ['two signs of replicas that have diverged', seen('lost write', CUT), seen('replicas disagree', CUT)],
+    ['any wrong answer after lost data', seen('lost write', POWER), seen('stale read', POWER)],
+    ['names that came together', seen('lost write', CUT, { symptoms: ['stuck'] }), seen('stuck', CUT)],
+    ['what needs no fault, under a fault', seen('stale read'), seen('stale read', POWER)],
+    ['a finding that a life went on past', seen('stale read'), seen('stale read', CUT, { isKnown: true })],
+  ])('are one for %s', (_, first, second) => expect(distinct(first, second)).toBe(1));
+
+  it.each([
+    ['a loss with and without harm to a disk', seen('lost write', CUT), seen('lost write', POWER)],
+    ['a stale read and a loss in partitions', seen('stale read', CUT), seen('lost write', CUT)],
+    ['a failure and a loss', seen('stuck', POWER), seen('lost write', POWER)],
+    ['two names at two files', seen('lost write', at('log')), seen('resurrected key', at('table'))],
+    ['a new finding after a known one', seen('lost write', CUT, { isKnown: true }), seen('replicas disagree', CUT)],
+  ])('are two for %s', (_, first, second) => expect(distinct(first, second)).toBe(2));
+});
+
+describe('the detours around a finding', () => {
+  function detours(...sightings: Sighting[]): (string | undefined)[] {
+    const taken: Detour[] = [];
+    return sightings.map((_, i) => {
+      const detour = nextDetour(sightings.slice(0, i + 1), taken);
+      if (detour !== undefined) taken.push(detour);
+      return detour && `${detour.sort} ${detour.name}`;
+    });
+  }
+
+  it('widen from its sequence to its fault, and end once lives go on past it', () => {
+    const same = Array.from({ length: 5 }, () => seen('lost write', CUT));
+    expect(detours(...same)).toEqual([
+      undefined,
+      'sequence depose',
+      'fault partition',
+      'finding lost write',
+      undefined,
+    ]);
+  });
+
+  it('leave out one file after the other', () => {
+    const sightings = ['a', 'a', 'b'].map((path) => seen('stuck', at(path)));
+    expect(detours(...sightings)).toEqual([undefined, 'file a', 'file b']);
+  });
+
+  it('begin at once if it needs no fault', () => {
+    const sighting = seen('stale read', undefined, { operation: 'cas' });
+    expect(detours(sighting, sighting)).toEqual(['operation cas', 'finding stale read']);
+  });
+});
+
+describe('the plan of the next life', async () => {
+  const plan = planRun({}, 1, 0);
+  const whole = await dryRun(plan);
+  const firsts = ['depose', 'blackout'].map((name) => plan.rounds?.find(({ sequence }) => sequence === name) as Round);
+  const course: Course = {
+    startMs: 3000,
+    loadMs: 10_000,
+    rounds: firsts.map((planned, i) => ({
+      planned,
+      start: { number: i + 1, sequence: planned.sequence, leader: 'n1', loadMs: 60_000 },
+      end: { elections: [], unitMs: 500, unitFrom: 'leader' },
+      fromNs: 0,
+      ms: 3000,
+    })),
+  };
+
+  it('is needed only if much of the load is left', () => {
+    expect(isCutShort(plan, course)).toBe(true);
+    expect(isCutShort(plan, { ...course, loadMs: 58_000 })).toBe(false);
+  });
+
+  it('owes what has not been played, in the time that is left', async () => {
+    const rest = restOf(plan, course, true);
+    const { sequences, loadMs } = await dryRun(rest);
+    expect(sequences).not.toContain('depose');
+    expect(sequences).toEqual(expect.arrayContaining(['narrow-quorums', 'second-winner', 'behind']));
+    expect(loadMs).toBeLessThan(whole.loadMs);
+    expect(rest.life).toEqual({ number: 2, spentMs: 10_000, election: { ms: 500, from: 'leader' } });
+  });
+
+  it('keeps the probe while the run has yet to earn its verdict', () => {
+    const hasProbe = (isSettled: boolean) => restOf(plan, course, isSettled).rounds?.[0]?.sequence === 'probe';
+    expect([hasProbe(false), hasProbe(true)]).toEqual([true, false]);
+  });
+
+  it('has no round with a fault that is left out', async () => {
+    const { effects } = await dryRun(withDetour(restOf(plan, course, true), { sort: 'fault', name: 'partition' }));
+    expect([effects.has('partition'), effects.has('kill')]).toEqual([false, true]);
+  });
+
+  it('begins with the hardest fault if the life is young', async () => {
+    const young = youngPlan(plan, restOf(plan, course, true), 0);
+    const { sequences } = await dryRun(young ?? plan);
+    expect(sequences).toHaveLength(2);
+    expect(sequences[0]).toBe('blackout');
+  });
+
+  it('leaves time for young lives, unless the system starts slowly', async () => {
+    const first = { ...plan, life: { number: 1, young: 3 } };
+    expect((await dryRun(first)).loadMs).toBeLessThan(whole.loadMs);
+    expect([3000, 30_000].map((startMs) => youngLivesOf(first, startMs).count)).toEqual([1, 0]);
+  });
+});
