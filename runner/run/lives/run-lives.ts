@@ -1,29 +1,22 @@
-import { basename, relative, resolve } from 'node:path';
 import { hintOf, messageOf } from '../../../src/errors.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import { livesText } from '../../report/console/lives.js';
 import { notice, type CliContext } from '../../shared/context.js';
-import { defined } from '../../shared/defined.js';
 import { diskError } from '../../shared/full-disk.js';
 import { wholeMemory } from '../../shared/room.js';
 import { budgetLeftMs, withSpentBudget } from '../../store/budget.js';
-import { LIVES_FOLDER } from '../../store/lives.js';
-import { FILES } from '../../store/run-folder.js';
-import { addToIndex } from '../../store/run-index.js';
-import { runRow, withoutEntry, type RunRow } from '../../store/run-row.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import { youngLivesOf } from '../../store/young-lives.js';
 import { operationsFitting } from '../plan/capacity.js';
 import { LEAST_TIME_MS } from '../plan/families.js';
-import { nextSteps, reportRun, summaryOptions } from '../report.js';
-import { playLife, present, runAndStore, warn, type HeldRun, type JudgedLife, type StoreOptions } from '../run.js';
+import { runAndStore, type HeldRun, type JudgedLife, type StoreOptions } from '../run.js';
 import type { Target } from '../target.js';
 import { courseOf, type Course } from './course.js';
 import { detourText, nextDetour, withDetour } from './detours.js';
 import { Findings, type Distinct } from './findings.js';
 import { isCutShort, restOf, youngPlan } from './next-plan.js';
 import { sightingOf } from './sighting.js';
+import { StoredLives } from './stored-lives.js';
 import { resultsOfRun, type Tally } from './verdict.js';
 
 const MAX_LIVES = 12;
@@ -43,19 +36,19 @@ export function runLives(
   if (most === 1 || !mayLiveAgain(target, plan)) return runAndStore(target, plan, options, context);
   const hasYoung = isOpenEnded(plan) && plan.sequences !== undefined && (plan.part ?? plan.budget) === undefined;
   const life = { number: 1, ...(hasYoung && { young: Math.min(MAX_YOUNG, most - 1) }) };
-  return new Series(target, options, context, most).run({
+  return new Series(target, new StoredLives(options, context), context, most).run({
     ...plan,
     ...(affordsCheck(plan) && { checksDuringLoad: true }),
     life,
   });
 }
 
-/** A simulated search has a cluster for each seed, and each test of an application ends by itself. */
+/** Each test of an application ends by itself. */
 function mayLiveAgain({ provider, test }: Target, plan: StoredPlan): boolean {
   const { ownership, failFast, keepRunning, families, nemeses } = plan;
-  if (failFast === true || keepRunning === true || provider.virtual !== undefined || test.hasFixedFaults) return false;
+  if (failFast === true || keepRunning === true || test.hasFixedFaults) return false;
   const isDisposable = ownership.processes === 'ours' && ownership.data === 'disposable';
-  return isDisposable && (families !== undefined || nemeses.length === 0);
+  return isDisposable && (families !== undefined || (nemeses.length === 0 && provider.virtual === undefined));
 }
 
 /** Whether a finding should end a life under --time. The check during the load keeps the events as objects. */
@@ -76,12 +69,10 @@ interface Ended {
 class Series {
   readonly #findings = new Findings<JudgedLife>();
   readonly #tally: Tally = { count: 0, young: 0, operations: 0, faults: 0, sequences: [], troubles: [] };
-  /** The first life, and those that showed a finding first. Their folders stay where they are. */
-  readonly #kept = new Set<JudgedLife>();
 
   constructor(
     private readonly target: Target,
-    private readonly options: StoreOptions,
+    private readonly stored: StoredLives,
     private readonly context: CliContext,
     private readonly most: number,
   ) {}
@@ -97,7 +88,12 @@ class Series {
       [plan, last] = [next, ended];
     }
     if (this.#findings.news.length === 0 && this.#tally.stopped === undefined) await this.#playYoung(plan, last);
-    return await this.#conclude(first.life, last.life.results);
+    const { all, news } = this.#findings;
+    const lead = (news[0] ?? all[0])?.example ?? first.life;
+    const isAlone = this.#tally.count === 1;
+    const results = isAlone ? lead.results : resultsOfRun(lead.results, last.life.results, all, this.#tally);
+    await this.stored.finish(lead, results);
+    return { folder: lead.folder, plan: lead.plan, results };
   }
 
   /** Undefined if the run is over. */
@@ -123,7 +119,7 @@ class Series {
   /** Shows a new finding before the next life begins. */
   async #announce({ life, finding }: Ended): Promise<void> {
     const isNew = finding?.example === life;
-    if (isNew) await present(life, this.options, this.context);
+    if (isNew) await this.stored.show(life);
     const detour = finding?.detours.at(-1);
     const again = isNew ? '' : `Life ${this.#tally.count} showed "${finding?.sightings[0].name}" again. `;
     const past = detour === undefined ? '' : ` It ${detourText(detour, 'does')}.`;
@@ -167,13 +163,9 @@ class Series {
   }
 
   async #play(plan: StoredPlan): Promise<Ended> {
-    const { target, context } = this;
-    const [first] = this.#kept;
+    const { target } = this;
     const number = ++this.#tally.count;
-    // Only the row of a first life that crashes is final at once.
-    const onRow = (row: RunRow): void => void (first === undefined && row.crashed === true && this.#index(row));
-    const later = first && { silent: true, isLatest: false, firstCopy: undefined };
-    const life = await playLife(target, plan, { ...this.options, isIndexed: false, onRow, ...later }, context);
+    const life = await this.stored.play(target, plan);
     const { results } = life;
     const history = new AnalyzedHistory(life.history, plan.nemesisTraits);
     const course = courseOf(life.plan, history.notes);
@@ -181,11 +173,8 @@ class Series {
     const sighting = sightingOf({ plan, results, history, course, operations });
     const finding = sighting && this.#findings.add(sighting, life, number);
     this.#count(results, course);
-    if (first === undefined || finding?.example === life) this.#kept.add(life);
-    else {
-      warn(context, life.leftovers);
-      life.folder.moveInto(first.folder, `${LIVES_FOLDER}/${number}`);
-    }
+    if (number === 1 || finding?.example === life) this.stored.keep(life);
+    else this.stored.putAway(life);
     return { life, course, finding };
   }
 
@@ -196,44 +185,5 @@ class Series {
     for (const { start, end } of course.rounds)
       if (end !== undefined && (end.missed ?? end.cutShort) === undefined) tally.sequences.push(start.sequence);
     if (interrupted) tally.stopped = 'it was interrupted';
-  }
-
-  /** The first new finding gives the verdict. `last` are the results of the latest life that was not young. */
-  async #conclude(first: JudgedLife, last: StoredResults): Promise<HeldRun> {
-    const { options, context } = this;
-    const { all, news } = this.#findings;
-    const lead = (news[0] ?? all[0])?.example ?? first;
-    const isAlone = this.#tally.count === 1;
-    const results = isAlone ? lead.results : resultsOfRun(lead.results, last, all, this.#tally);
-    const unshown = [...this.#kept].filter((life) => !life.folder.has(FILES.report));
-    if (!isAlone) lead.folder.reviseResults(results);
-    const { known = [] } = first.plan;
-    const root = options.root ?? 'results';
-    if (options.isLatest !== false) lead.folder.markLatest(root);
-    for (const life of this.#kept) {
-      const own = life === lead ? results : life.results;
-      const row = runRow(relative(resolve(root), life.folder.dir), life.plan, life.run, own);
-      // What a life only went on past is not known to the user.
-      const findings = row.findings?.filter(({ knownAs }) => knownAs?.some((name) => known.includes(name)) ?? true);
-      this.#index(life === lead ? row : withoutEntry({ ...row, ...defined({ findings }) }));
-      const isToShow = unshown.includes(life) && (life === lead || life.results.verdict === 'invalid');
-      if (isToShow) await present({ ...life, results: own }, options, context);
-      else if (!life.folder.has(FILES.report)) await reportRun(life.folder, { ...life, results: own }, context);
-    }
-    const { folder, plan } = lead;
-    const stepsOf = (name: string) =>
-      [...this.#kept]
-        .filter((life) => basename(life.folder.dir) === name)
-        .flatMap(nextSteps)
-        .filter(([label]) => label === 'report' || label === 'repeat');
-    if (!isAlone && all.length > 0 && (results.besidesKnown ?? 'invalid') !== options.quietIf)
-      context.err(livesText(results, stepsOf, summaryOptions(context)));
-    return { folder, plan, results };
-  }
-
-  #index(row: RunRow): void {
-    const { root = 'results', isIndexed, onRow } = this.options;
-    if (isIndexed !== false) addToIndex(root, row);
-    onRow?.(row);
   }
 }
