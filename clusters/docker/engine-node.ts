@@ -18,6 +18,7 @@ import { faketimeText } from '../shared/clocks/faketime.js';
 import { SteppedClock } from '../shared/clocks/stepped-clock.js';
 import type { AgentClient } from '../shared/helpers/agent-requests.js';
 import { withCache } from '../shared/power/layer.js';
+import { followLogs } from '../shared/programs/follow-logs.js';
 import { onNode } from '../shared/programs/node-errors.js';
 import { agentDisk, noFiles } from './agent-disk.js';
 import { ProgramClocks } from './clocks/program-clocks.js';
@@ -130,6 +131,10 @@ export abstract class EngineNode {
 
   expectEnd(expected: boolean): void {
     this.program?.expectEnd(expected);
+  }
+
+  followLog(onLine: (line: string) => void): Disposable {
+    return followLogs(this.logDir, this.#spec.clock, onLine);
   }
 
   async watchChildren(request: ChildWatchRequest): Promise<void> {

@@ -67,6 +67,7 @@ export class SimNode implements Node, Receiver {
   readonly disk: Disk;
   readonly #spec: SimNodeSpec;
   readonly #clock: NodeClock;
+  readonly #followers = new Set<(line: string) => void>();
   #process: SimProcess | undefined;
   #lastStart: ProgramSpec | undefined;
   #lives = 0;
@@ -120,6 +121,19 @@ export class SimNode implements Node, Receiver {
 
   javascript(file: URL): readonly [string, ...string[]] {
     return ['javascript', file.href];
+  }
+
+  followLog(onLine: (line: string) => void): Disposable {
+    this.#followers.add(onLine);
+    return { [Symbol.dispose]: () => void this.#followers.delete(onLine) };
+  }
+
+  #log(text: string): void {
+    this.#spec.log(text);
+    if (this.#followers.size === 0) return;
+    for (const line of text.match(/[^\r\n]+/g) ?? []) for (const onLine of this.#followers) onLine(line);
+    // Whoever has waited for the line goes on before more time passes.
+    this.#spec.clock.stir();
   }
 
   async exec(argv: readonly [string, ...string[]]): Promise<ExecResult> {
@@ -246,7 +260,7 @@ export class SimNode implements Node, Receiver {
     this.#mayEnd = mayEnd;
     this.#expectedEnd = false;
     const life = this.#newProcess(
-      (text) => this.#spec.log(text),
+      (text) => this.#log(text),
       (end) => this.#ended(end),
     );
     this.#process = life;

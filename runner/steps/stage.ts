@@ -12,6 +12,8 @@ export const WRITES_POLL_MS = 2;
 /** Measures time in elections: how long the system takes to replace a leader. Waits reject when the load ends. */
 export interface Timer {
   readonly unitMs: number;
+  /** The time since the load began. */
+  readonly elapsedMs: number;
   readonly signal: AbortSignal;
   sleep(units: number): Promise<void>;
   /** Polls until the condition holds or the time is up, and returns whether it held. */

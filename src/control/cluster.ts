@@ -145,6 +145,11 @@ export interface Node {
   download(remotePath: string, localPath: string): Promise<void>;
   /** Copies the logs so far into the run's folder. Absent if the program writes them there. */
   fetchLogs?(): Promise<void>;
+  /**
+   * Reports each line that the program logs from now on, also after a restart, until the result is disposed of. Absent
+   * if the provider cannot see the lines as they are written.
+   */
+  followLog?(onLine: (line: string) => void): Disposable;
   /** Starts the program and resolves once its process exists, ready or not. Throws FaultlineError on failure. */
   start(spec: ProgramSpec): Promise<void>;
   /**

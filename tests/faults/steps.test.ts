@@ -1,6 +1,6 @@
 // Plays single rounds in a simulation, to see when their steps start and end.
 import { expect, it } from 'vitest';
-import { roundSchema, type Step } from '../../runner/store/rounds.js';
+import { roundSchema, type Step, type When } from '../../runner/store/rounds.js';
 import { changesData } from '../../src/history/changes.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
@@ -12,7 +12,7 @@ const KILL = { fault: 'kill', at: 'any', value: { kind: 'one', order: NODES } } 
 async function play(steps: readonly Step[], seed = 1) {
   const plan = planRun({ cluster: 'sim', schedule: ['mixed'], nodes: 3, time: 6000, rate: 100 }, seed, 0);
   const { families: _families, ...plain } = plan;
-  const rounds = [roundSchema.parse({ sequence: 'own', steps, calm: 100 })];
+  const rounds = [roundSchema.parse({ sequence: 'own', steps, goals: ['every-fault'], calm: 100 })];
   const { ops } = await runInMemory({ ...plain, rounds }, new AbortController().signal);
   const roundNs = ops.find(({ f }) => f === 'round')?.time ?? NaN;
   const calls = ops.filter(({ process, type }) => String(process).startsWith('nemesis/') && type === 'invoke');
@@ -67,9 +67,34 @@ it('starts and ends a fault at a message, and often takes its sender or receiver
   expect(firsts.size).toBeGreaterThan(1);
 });
 
-it('refuses a trigger without the fields that it needs', () => {
-  const steps = [{ ...KILL, to: { after: 'writes' } }];
+it('kills the node that logs a line, at that moment', async () => {
+  const { ops, calls, cues } = await play([
+    { fault: 'partition/one-node', at: 'leader', to: { after: 'ended', step: 1 } },
+    { ...KILL, from: { after: 'logged', line: 'role.*leader' }, to: { ms: 50 } },
+  ]);
+  const [cut, kill] = calls as [Op, Op];
+  const [deposed] = (cut.value as { order: string[] }).order;
+  const [killed] = (kill.value as { order: string[] }).order;
+  expect(cues).toMatchObject([{ time: kill.time, value: { before: 'start', event: { node: killed } } }]);
+  expect(killed).not.toBe(deposed);
+  expect(ops.find(({ f }) => f === 'round-end')?.value).toMatchObject({ reached: ['every-fault'] });
+});
+
+it.each<[string, When]>([
+  ['a line that nobody logs', { after: 'logged', line: 'never', most: 1 }],
+  ['a file operation that the cluster cannot hold', { after: 'file-operation' }],
+])('starts a fault without %s, but does not count its round', async (_name, from) => {
+  const { ops, calls } = await play([{ ...KILL, from, to: { ms: 50 } }]);
+  expect(calls[0]).toMatchObject({ f: 'start', value: KILL.value });
+  expect(ops.find(({ f }) => f === 'round-end')?.value).toMatchObject({ missed: ['every-fault'] });
+});
+
+it.each([
+  [{ after: 'writes' }, 'count'],
+  [{ after: 'logged', line: '(' }, 'line'],
+])('refuses the trigger %j for its field %s', (to, field) => {
+  const steps = [{ ...KILL, to }];
   expect(roundSchema.safeParse({ sequence: 'own', steps, calm: 0 }).error?.issues).toMatchObject([
-    { path: ['steps', 0, 'to', 'count'] },
+    { path: ['steps', 0, 'to', field] },
   ]);
 });

@@ -28,6 +28,7 @@ import { ChildWatch } from './child-watch.js';
 import { runCommand } from './command.js';
 import type { DirectClocks } from '../clocks/direct-clocks.js';
 import { FolderDisk } from '../disks/folder-disk.js';
+import { followLogs } from './follow-logs.js';
 import { withCache } from '../power/layer.js';
 import { marksOf, noteResource } from './ledger.js';
 import { noPort, onNode } from './node-errors.js';
@@ -236,6 +237,10 @@ export class ProcessNode implements Node, AsyncDisposable {
   expectEnd(expected: boolean): void {
     this.#mayEnd = expected;
     this.#program?.expectEnd(expected);
+  }
+
+  followLog(onLine: (line: string) => void): Disposable {
+    return followLogs(this.logDir, this.#spec.clock, onLine);
   }
 
   async watchChildren(request: ChildWatchRequest): Promise<void> {

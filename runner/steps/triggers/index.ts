@@ -2,6 +2,8 @@
 import { z } from 'zod';
 import { behind } from './behind.js';
 import { compacted } from './compacted.js';
+import { fileOperation } from './file-operation.js';
+import { logged } from './logged.js';
 import { message } from './message.js';
 import { ended, ending, started } from './milestones.js';
 import { played } from './played.js';
@@ -22,6 +24,8 @@ const TRIGGERS = {
   ended,
   writes,
   message,
+  'file-operation': fileOperation,
+  logged,
 };
 
 export type TriggerName = keyof typeof TRIGGERS;
@@ -62,7 +66,7 @@ export const whenSchema = z
   })
   .superRefine((when, context) => {
     for (const [name, schema] of Object.entries(triggerOf(when)?.fields ?? {})) {
-      const isMissing = !(name in when) && !z.safeParse(schema, undefined).success;
+      const isMissing = !(name in when) && !z.object({ [name]: schema }).safeParse({}).success;
       if (isMissing) context.addIssue({ code: 'custom', path: [name], message: `"${when.after}" needs this field` });
     }
   });

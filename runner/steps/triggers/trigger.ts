@@ -16,6 +16,8 @@ export interface Cue {
   readonly first?: string;
   /** Further parameters of such a fault. */
   readonly with?: object;
+  /** Keeps the system at the event. It is disposed of once the fault has started, or before it is healed. */
+  readonly hold?: AsyncDisposable;
 }
 
 /** An event at which a step starts or ends its fault. */

@@ -6,6 +6,7 @@ import type { Random } from '../../../../src/random/random.js';
 import { stretched } from '../../../../src/time/timeout-factor.js';
 import { callOff } from '../../../../src/time/within.js';
 import { defined } from '../../../shared/defined.js';
+import { heldPoint, HOLD_MS } from '../../../steps/triggers/file-operation.js';
 import { failsAtPoints, type Round, type Step } from '../../../store/rounds.js';
 import { started } from '../deadlines.js';
 import type { Recording } from '../recording.js';
@@ -17,8 +18,6 @@ import { crashableNodes, type PointTours } from './point-tours.js';
 import { RoundRecord } from './round-record.js';
 import type { RoundContext } from './round-context.js';
 
-/** A program is held this long at its point, so that an answer that does not wait for the disk gets out. */
-const HOLD_MS = 100;
 const POLL_MS = 20;
 /** How long a serving node is watched at the usual load, and then in a burst. */
 const PATIENCE_MS = { usual: 700, busy: 2500, most: 10_000 };
@@ -213,15 +212,11 @@ export class PointRound {
   }
 
   /** Returns the point at which the node is held, or undefined if the wait is over first. */
-  async #watch({ disk }: Node, phase: CrashPoint['phase'], isOver: () => boolean): Promise<CrashPoint | undefined> {
-    const { timer, recording } = this.context;
-    for (;;) {
-      const { held, seen = [] } = (await disk.cache?.checkTrap?.()) ?? {};
+  async #watch(node: Node, phase: CrashPoint['phase'], isOver: () => boolean): Promise<CrashPoint | undefined> {
+    const held = await heldPoint(node, this.context.timer, isOver, (seen) => {
       this.#discovered.push(...this.#table.learn(seen.map((point) => ({ phase, ...point }))));
-      if (held !== undefined) return this.#withStop({ phase, ...held });
-      if (isOver()) return undefined;
-      await recording.run.clock.sleep(POLL_MS, timer.signal);
-    }
+    });
+    return held && this.#withStop({ phase, ...held });
   }
 
   #withStop(point: CrashPoint): CrashPoint {

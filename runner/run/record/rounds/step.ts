@@ -25,6 +25,8 @@ export class RunningStep {
   #aim: Aim | undefined;
   /** Set if a fleeting event did not come, so that the fault has not met what it was meant to. */
   #hasMissedCue = false;
+  /** What keeps the system at the event that has come. */
+  #hold: AsyncDisposable | undefined;
 
   constructor(
     private readonly context: StepContext,
@@ -46,6 +48,7 @@ export class RunningStep {
     } finally {
       if (loadOf(this.step)?.holds !== undefined) standby.release();
       milestones.finish(this.index);
+      if (this.#hold !== undefined) await this.#letGo();
     }
   }
 
@@ -56,10 +59,17 @@ export class RunningStep {
     if (fault === undefined) return;
     const value = await this.#prepare(fault);
     const { hit, hasStarted } = await this.#start(value, fault, dueNs);
+    if (this.#hold !== undefined) await this.#letGo();
     // A call of administration is over when it returns.
     if (isAdminValue(value)) return;
-    if (hasStarted) await this.#hold(hit);
+    if (hasStarted) await this.#keep(hit);
+    if (this.#hold !== undefined) await this.#letGo();
     await this.#heal(hit);
+  }
+
+  async #letGo(): Promise<void> {
+    await using _hold = this.#hold;
+    this.#hold = undefined;
   }
 
   /** Does all that comes between aiming the fault and starting it, and returns the value of its start. */
@@ -89,7 +99,7 @@ export class RunningStep {
   }
 
   /** Keeps the fault in force until it is due to end. */
-  async #hold(hit: Hit): Promise<void> {
+  async #keep(hit: Hit): Promise<void> {
     const { to, demandsProgress } = this.step;
     const awaited = this.#awaited;
     if (awaited !== undefined && awaited.after !== to.after) await this.#wait(awaited, hit);
@@ -173,6 +183,7 @@ export class RunningStep {
     const sinceNs = run.clock.now();
     const cue = await trigger?.wait?.(when, this.#stage(before));
     if (cue === undefined) return undefined;
+    this.#hold = cue.hold;
     timer.signal.throwIfAborted();
     this.#hasMissedCue ||= cue.event === undefined;
     const note = { nemesis: this.#nemesis, before, after: when.after, waitedMs: timer.msSince(sinceNs) };
