@@ -26,6 +26,7 @@ const GOAL_WORDS: Readonly<Record<Goal, string>> = {
   snapshot: 'a node needs a snapshot',
   compaction: 'a compaction succeeds',
   lease: 'other nodes take over the writes',
+  trigger: 'the awaited event comes',
 };
 
 /** Describes the rounds of a plan in words. */

@@ -35,4 +35,8 @@ export const MISS_WORDS: Readonly<Record<Miss, MissWords>> = {
     why: 'no other node had taken over the writes by the end of the pause',
     remedy: 'If the system has longer leases, set leaseMs.',
   },
+  trigger: {
+    why: 'the event that a fault waits for did not come',
+    remedy: 'faultline plan names that event. Make the system reach it more often.',
+  },
 };

@@ -71,6 +71,7 @@ export interface Timing {
  * - `snapshot`: a node fell far enough behind to need a snapshot.
  * - `compaction`: a node compacted its log on request.
  * - `lease`: the other nodes were acknowledging writes at the end of a pause that outlasted the leases.
+ * - `trigger`: each fault that waits for a fleeting event, such as a line of a log, has met it.
  */
 export const GOALS = [
   'every-fault',
@@ -80,6 +81,7 @@ export const GOALS = [
   'snapshot',
   'compaction',
   'lease',
+  'trigger',
 ] as const;
 export type Goal = (typeof GOALS)[number];
 

@@ -12,7 +12,7 @@ const KILL = { fault: 'kill', at: 'any', value: { kind: 'one', order: NODES } } 
 async function play(steps: readonly Step[], seed = 1) {
   const plan = planRun({ cluster: 'sim', schedule: ['mixed'], nodes: 3, time: 6000, rate: 100 }, seed, 0);
   const { families: _families, ...plain } = plan;
-  const rounds = [roundSchema.parse({ sequence: 'own', steps, goals: ['every-fault'], calm: 100 })];
+  const rounds = [roundSchema.parse({ sequence: 'own', steps, goals: ['trigger'], calm: 100 })];
   const { ops } = await runInMemory({ ...plain, rounds }, new AbortController().signal);
   const roundNs = ops.find(({ f }) => f === 'round')?.time ?? NaN;
   const calls = ops.filter(({ process, type }) => String(process).startsWith('nemesis/') && type === 'invoke');
@@ -77,7 +77,7 @@ it('kills the node that logs a line, at that moment', async () => {
   const [killed] = (kill.value as { order: string[] }).order;
   expect(cues).toMatchObject([{ time: kill.time, value: { before: 'start', event: { node: killed } } }]);
   expect(killed).not.toBe(deposed);
-  expect(ops.find(({ f }) => f === 'round-end')?.value).toMatchObject({ reached: ['every-fault'] });
+  expect(ops.find(({ f }) => f === 'round-end')?.value).toMatchObject({ reached: ['trigger'] });
 });
 
 it.each<[string, When]>([
@@ -86,7 +86,18 @@ it.each<[string, When]>([
 ])('starts a fault without %s, but does not count its round', async (_name, from) => {
   const { ops, calls } = await play([{ ...KILL, from, to: { ms: 50 } }]);
   expect(calls[0]).toMatchObject({ f: 'start', value: KILL.value });
-  expect(ops.find(({ f }) => f === 'round-end')?.value).toMatchObject({ missed: ['every-fault'] });
+  expect(ops.find(({ f }) => f === 'round-end')?.value).toMatchObject({ missed: ['trigger'] });
+});
+
+it.each([
+  [20, undefined],
+  [0, [{ sequence: 'logged-snapshot', miss: 'trigger' }]],
+])('plays logged-snapshot with a snapshot every %i slots, and reports the misses %j', async (snapshotEvery, missed) => {
+  const options = { schedule: ['logged-snapshot'], option: { snapshotEvery }, nodes: 3, time: 30_000, rate: 20 };
+  const { results } = await runInMemory(planRun({ cluster: 'sim', ...options }, 1, 0), new AbortController().signal);
+  expect(results.verdict).not.toBe('invalid');
+  expect(results.rounds?.list.map(({ sequence }) => sequence)).toContain('logged-snapshot');
+  expect(results.rounds?.untested?.missed).toEqual(missed);
 });
 
 it.each([

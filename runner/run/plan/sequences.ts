@@ -6,6 +6,7 @@ import type { Dice, Sequence } from './dice.js';
 import type { FaultTable } from './fault-table.js';
 import { HANGING_DISK } from './hanging-disk.js';
 import { INTERRUPTED_REJOIN, INTERRUPTED_REJOIN_SEQUENCE } from './interrupted-rejoin.js';
+import { LOGGED_SNAPSHOT } from './logged-snapshot.js';
 import { RACE } from './names.js';
 import { CONNECTIONS } from './connection-sequences.js';
 import { WINDOWS } from './window-sequences.js';
@@ -554,6 +555,7 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
   ...SPECIAL,
   'hanging-disk': HANGING_DISK,
   [INTERRUPTED_REJOIN]: INTERRUPTED_REJOIN_SEQUENCE,
+  'logged-snapshot': LOGGED_SNAPSHOT,
   ...BARE_QUORUMS,
   ...MAINTENANCE,
   ...WINDOWS,

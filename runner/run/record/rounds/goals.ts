@@ -9,6 +9,8 @@ export interface PlayedFault {
   readonly hadEffect: boolean;
   /** Whether a part of it was not seen to work. */
   readonly isPartial?: boolean;
+  /** Whether it has waited for a fleeting event in vain. */
+  readonly hasMissedCue?: boolean;
   /** Whether it was meant to overlap another fault, but came after the system had reacted to that. */
   readonly isLate: boolean;
 }
@@ -43,6 +45,7 @@ const TESTS: Readonly<Record<Goal, (observed: Observed) => boolean | Miss>> = {
   snapshot: ({ snapshot }) => snapshot,
   compaction: ({ compaction }) => compaction,
   lease: ({ lease }) => lease !== false,
+  trigger: ({ faults }) => !faults.some(({ hasMissedCue }) => hasMissedCue),
 };
 
 function hasSuccessors({ successors, knowsLeader }: Observed, least: number): boolean | Miss {
@@ -74,6 +77,7 @@ const TRIES: Readonly<Partial<Record<Miss, number>>> = {
   successor: 2,
   'two-successors': 2,
   compaction: 2,
+  trigger: 2,
   overlap: 3,
 };
 

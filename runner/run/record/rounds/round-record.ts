@@ -28,6 +28,7 @@ export interface Hit {
   endingNs: number;
   hadEffect: boolean;
   isPartial?: boolean;
+  hasMissedCue?: boolean;
 }
 
 /** What has happened in a round. `RunningRound` fills it in. */
@@ -58,8 +59,8 @@ export class RoundRecord {
   /** What was seen of the round so far. */
   get observed(): Observed {
     const faults = [...this.hits].map(([index, hit]) => {
-      const { nemesis, event, hadEffect, isPartial = false } = hit;
-      return { nemesis, event, hadEffect, isPartial, isLate: this.#isLate(index, hit) };
+      const { nemesis, event, hadEffect, isPartial = false, hasMissedCue = false } = hit;
+      return { nemesis, event, hadEffect, isPartial, hasMissedCue, isLate: this.#isLate(index, hit) };
     });
     const lease = this.#mayTakeOver ? this.seen.lease : undefined;
     return { faults, successors: this.#successors, knowsLeader: this.place.leaders.hasSeen, ...this.seen, lease };

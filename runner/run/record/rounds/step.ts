@@ -116,7 +116,8 @@ export class RunningStep {
     milestones.reach('ending', this.index);
     const end = await this.#stop();
     hit.hadEffect = end?.effect?.observed === true;
-    hit.isPartial = end?.isPartial === true || this.#hasMissedCue;
+    hit.isPartial = end?.isPartial === true;
+    hit.hasMissedCue = this.#hasMissedCue;
     await triggerOf(this.step.to)?.afterHealing?.(this.#stage());
   }
 
