@@ -41,7 +41,8 @@ export class RunningStep {
     const { from = {} } = this.step;
     try {
       if (from.atMs !== undefined) await this.#sleepUntil(from.atMs);
-      if (!isFleeting(from)) await this.#wait(from);
+      // A fleeting event is awaited later. Its step must still not overtake earlier ones that are due at once.
+      await this.#wait(isFleeting(from) ? {} : from);
       const turn = Promise.resolve(queues.get(this.#nemesis)).then(() => this.#inject());
       queues.set(this.#nemesis, turn);
       await turn;
