@@ -30,6 +30,7 @@ function distinct(...sightings: Sighting[]): number {
 describe('the findings of several lives', () => {
   it.each([
     ['one name under two faults', seen('lost write', CUT), seen('lost write', { ...CUT, nemesis: 'kill' })],
+    ['a stale read under any fault', seen('stale read', CUT), seen('stale read', POWER)],
     ['two signs of replicas that have diverged', seen('lost write', CUT), seen('replicas disagree', CUT)],
     ['any wrong answer after lost data', seen('lost write', POWER), seen('stale read', POWER)],
     ['names that came together', seen('lost write', CUT, { symptoms: ['stuck'] }), seen('stuck', CUT)],
@@ -96,7 +97,8 @@ describe('the plan of the next life', async () => {
 
   it('is needed only if much of the load is left', () => {
     expect(isCutShort(plan, course)).toBe(true);
-    expect(isCutShort(plan, { ...course, loadMs: 58_000 })).toBe(false);
+    const rounds = course.rounds.map((round) => ({ ...round, fromNs: 58e9 }));
+    expect(isCutShort(plan, { ...course, rounds })).toBe(false);
   });
 
   it('owes what has not been played, in the time that is left', async () => {

@@ -1,10 +1,11 @@
 /** Derives the plan of a life from that of the one before, and from what that one has played. */
+import { NS_PER_MS } from '../../../src/time/clock.js';
 import { defined } from '../../shared/defined.js';
 import type { Life } from '../../store/lives.js';
 import { crashesAtPoints, nemesesIn, POWER_CYCLE, PROBE, stopsNode, type Round } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
-import type { Course, PlayedRound } from './course.js';
+import { endNsOf, type Course, type PlayedRound } from './course.js';
 
 /** With less of its load left, a run has had its time. */
 const LEAST_REST_MS = 5000;
@@ -12,9 +13,10 @@ const LEAST_REST_MS = 5000;
 const HARDEST: readonly string[] = ['blackout', POWER_CYCLE];
 
 /** Whether a life ended while its plan had more to play. */
-export function isCutShort(plan: Plan, { rounds, loadMs }: Course): boolean {
-  const plannedMs = rounds.at(-1)?.start.loadMs ?? plan.timeMs;
-  return plannedMs - loadMs >= LEAST_REST_MS;
+export function isCutShort(plan: Plan, { rounds, startMs, loadMs }: Course): boolean {
+  const last = rounds.at(-1);
+  if (last?.start.loadMs === undefined) return plan.timeMs - loadMs >= LEAST_REST_MS;
+  return last.start.loadMs - (endNsOf(last) / NS_PER_MS - startMs) >= LEAST_REST_MS;
 }
 
 /**

@@ -168,7 +168,7 @@ class Series {
     const life = await this.stored.play(target, plan);
     const { results } = life;
     const history = new AnalyzedHistory(life.history, plan.nemesisTraits);
-    const course = courseOf(life.plan, history.notes);
+    const course = courseOf(life.plan, history, results.kind === 'liveness' || results.stuck !== undefined);
     const { operations } = target.test.workload(plan.workload);
     const sighting = sightingOf({ plan, results, history, course, operations });
     const finding = sighting && this.#findings.add(sighting, life, number);

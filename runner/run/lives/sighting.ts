@@ -8,7 +8,7 @@ import { leadingIncident, type Incident } from '../../analysis/incident.js';
 import { LOST } from '../../analysis/lost-write.js';
 import { runFindings } from '../../store/run-findings.js';
 import type { Plan, StoredResults } from '../../store/schema.js';
-import type { Course } from './course.js';
+import { endNsOf, type Course } from './course.js';
 
 /** The faults with these needs take away or damage what a node has written. */
 const DISK_NEEDS: readonly string[] = ['power-loss', 'disk-damage', 'full-disk', 'slow-disk'];
@@ -35,12 +35,12 @@ export interface Circumstances {
   readonly nemesis: string;
   readonly sequence: string | undefined;
   readonly point: CrashPoint | undefined;
-  /** Whether any fault of that round could harm the data on a disk. */
+  /** Whether a fault around it could harm the disks of most nodes, which no protocol can make up for. */
   readonly harmsDisk: boolean;
 }
 
 interface Evidence {
-  readonly plan: Pick<Plan, 'nemesisTraits'>;
+  readonly plan: Pick<Plan, 'nodes' | 'nemesisTraits'>;
   readonly results: StoredResults;
   readonly history: AnalyzedHistory;
   readonly course: Course;
@@ -67,17 +67,21 @@ function natureOf(kind: string, incident: Incident | undefined): Nature {
   return incident === undefined || incident.sign === 'failure' ? 'failure' : 'answer';
 }
 
-/** A system that is stuck has no incident, but its load has ended with the round that it did not recover from. */
+/** A system that is stuck has no incident, but its course ends with the round that it did not recover from. */
 function circumstancesOf(incident: Incident | undefined, evidence: Evidence): Circumstances | undefined {
   const { plan, history, course } = evidence;
-  const before = history.faults.filter((fault) => history.onsetOf(fault) <= (incident?.at.time ?? Infinity));
+  const lastRound = course.rounds.at(-1);
+  const untilNs = incident?.at.time ?? (lastRound === undefined ? Infinity : endNsOf(lastRound));
+  const before = history.faults.filter((fault) => history.onsetOf(fault) <= untilNs);
   const last = before.at(-1);
   if (last === undefined) return undefined;
   const round = course.rounds.findLast(({ fromNs }) => fromNs <= last.from);
   // A loss may show only some rounds after its cause.
   const sinceNs = Math.min(round?.fromNs ?? last.from, incident?.from.time ?? Infinity);
-  const harmsDisk = ({ nemesis, to }: RecordedFault): boolean =>
-    to >= sinceNs && plan.nemesisTraits[nemesis]?.needs.some((need) => DISK_NEEDS.includes(need)) === true;
+  const harmsDisk = ({ nemesis, to, targets }: RecordedFault): boolean =>
+    to >= sinceNs &&
+    2 * targets.length > plan.nodes &&
+    plan.nemesisTraits[nemesis]?.needs.some((need) => DISK_NEEDS.includes(need)) === true;
   return {
     nemesis: last.nemesis,
     sequence: round?.start.sequence,
@@ -101,6 +105,8 @@ function suspectsOf(incident: Incident | undefined, history: AnalyzedHistory): r
 export function isSameBug(earlier: Sighting, later: Sighting): boolean {
   // What needs no fault shows under any, and what else was found beside it may have its own cause.
   if (earlier.fault === undefined || later.fault === undefined) return earlier.name === later.name;
+  // A wrong answer that leaves no trace has nothing to do with a disk, even if it follows a power failure.
+  if (earlier.nature === 'answer' && earlier.name === later.name) return true;
   if (earlier.fault.harmsDisk !== later.fault.harmsDisk) return false;
   if (namesOf(earlier).includes(later.name) || namesOf(later).includes(earlier.name)) return true;
   const [first, second] = [earlier.fault.point?.path, later.fault.point?.path];
