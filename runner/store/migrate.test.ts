@@ -30,7 +30,7 @@ function stored(plan: object, results: object = RESULTS): RunFolder {
 it('the results of a run that a monitor of --fail-fast ended still say that it ended early', () => {
   const results = stored(PLAN, { ...RESULTS, durationMs: 7000, endedEarly: { event: 3, message: 'read 2' } }).results();
   expect(results).toEqual({ ...RESULTS, durationMs: 7000, shortenedToMs: 7000 });
-  expect(earlyEndText(results)).toMatch(/^The test stopped after 7.* because it found a violation/);
+  expect(earlyEndText(results)).toMatch(/^The load ended after 7.* because of a violation/);
 });
 
 describe('a stored plan', () => {

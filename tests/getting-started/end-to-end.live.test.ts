@@ -126,7 +126,7 @@ describe('faultline test on real processes', () => {
       const { shortenedToMs, verdict, kind, durationMs, checkers } = readResults('fail-fast');
       expect({ verdict, kind }).toEqual({ verdict: 'invalid', kind: 'safety' });
       expect(durationMs).toBeLessThan(60_000);
-      expect(stderr).toContain('because it found a violation');
+      expect(stderr).toContain('because of a violation');
       expect(checkers.find(({ name }) => name === 'linearizable')?.valid).toBe(false);
       const events = readFileSync(join(latest('fail-fast'), 'history.ndjson'), 'utf8')
         .trimEnd()

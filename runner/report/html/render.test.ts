@@ -84,7 +84,7 @@ describe('renderHtml', () => {
   });
 
   it('says that a run ended early only if it did', () => {
-    const words = 'The test stopped after';
+    const words = 'The load ended after';
     expect(renderHtml({ ...parts, results: { ...parts.results, shortenedToMs: 4200 } })).toContain(words);
     expect(page).not.toContain(words);
   });
