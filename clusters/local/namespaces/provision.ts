@@ -46,10 +46,12 @@ export async function provisionNamespaces(
   const ports = numberPorts(request);
   const settings = { ports: [...ports.values()], limitsBackoff: chooseBackoff(request) };
   const trial = namespaceMeans();
-  await createNetwork(stations, folder);
-  const disks = await mountDisks({ ...request, runDir }, context);
-  const layered = needs.includes('power-loss') ? context.names : [];
-  const layers = await allOf(layered.map((name) => mountLayer(name, { runDir, clock }, context)));
+  const watching = ConnectionWatch.start(request, context);
+  const network = createNetwork(stations, folder);
+  const storage = mountStorage({ ...request, runDir }, context);
+  // After a failure, the others must still have registered their removal.
+  await allOf<unknown>([watching, network, storage]);
+  const { disks, layers } = await storage;
   const members = await allOf(
     stations.map(async (station, index) => {
       const setup = join(folder, `${station.name}.sh`);
@@ -64,7 +66,7 @@ export async function provisionNamespaces(
     if (host === undefined) throw new FaultlineError('no-such-way', `there is no node ${to}`);
     return { host, port: ports.get(port) ?? noPort(to, port, ports) };
   };
-  const watch = await ConnectionWatch.start(request, context);
+  const watch = await watching;
   const nodes = members.map(({ name, address, pid, cache }, index) => {
     const home = new NamespaceHome(address, pid, clock);
     return new ProcessNode({
@@ -106,6 +108,13 @@ async function planMounts(
   const faultline = join(bundleFolder(), '../..');
   const readOnly = [process.cwd(), faultline, process.execPath, ...searchPath().split(':')];
   return privateMounts([SHARED_MEMORY, ...privateFolders], { readOnly, writable: [runDir, tmpdir()] }, stage);
+}
+
+/** The layer for power failures lies over the disk. */
+async function mountStorage(request: ProvisionRequest, context: ClusterContext) {
+  const disks = await mountDisks(request, context);
+  const layered = request.needs.includes('power-loss') ? context.names : [];
+  return { disks, layers: await allOf(layered.map((name) => mountLayer(name, request, context))) };
 }
 
 /** Data stays on the real disk unless the run is going to fill it. */
