@@ -1,4 +1,5 @@
 import { constants, copyFileSync, cpSync, globSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import http from 'node:http';
 import { basename, join } from 'node:path';
 import { defineConfig, normalizePath, type Plugin } from 'vite';
 import manifest from './package.json' with { type: 'json' };
@@ -16,6 +17,24 @@ const lightD3Node: Plugin = {
     id === D3_PARTS
       ? "export { curveStepAfter, line, scaleLinear, scaleLog, scaleSymlog, select } from 'd3';"
       : undefined,
+};
+
+/**
+ * An `import` of node:http evaluates all its getters, and that of `WebSocket` loads undici, which takes a third of the
+ * start of a bundled node. This stands in for the module, with its plain members only.
+ */
+const LIGHT_HTTP = join(import.meta.dirname, 'dist/light-http.js');
+const lightHttp: Plugin = {
+  name: 'light-http',
+  enforce: 'pre',
+  resolveId: (id) => (id === 'node:http' ? LIGHT_HTTP : undefined),
+  load(id) {
+    if (id !== LIGHT_HTTP) return undefined;
+    const names = Object.keys(http).filter((name) => 'value' in (Object.getOwnPropertyDescriptor(http, name) ?? {}));
+    return `const http = process.getBuiltinModule('node:http');
+      export default http;
+      export const { ${names.join(', ')} } = http;`;
+  },
 };
 
 /** Copies the Python programs, without their tests, to where the compiled and the bundled code look for them. */
@@ -142,8 +161,15 @@ const CHUNKS = [
   { name: 'maps', test: /\/dist\/runner\/formats\/scan\/scan-maps\.js$/ },
   {
     name: 'schemas',
-    test: /\/store\/(app-tests|budget|crash-points|families|migrate|portion|reach|schema|sources|stepping|timing)\.js/,
+    test: new RegExp(
+      '/store/(app-tests|budget|crash-points|families|lives|migrate|portion|reach|schema|sources|stepping|timing)\\.js',
+    ),
     // The programs on nodes need zod without them.
+    includeDependenciesRecursively: false,
+  },
+  {
+    name: 'run-folder',
+    test: /\/store\/(replace-file|run-folder|stored-json|sudo)\.js$/,
     includeDependenciesRecursively: false,
   },
 ];
@@ -155,7 +181,7 @@ function mayHaveSideEffects(id: string): boolean {
 
 export default defineConfig({
   logLevel: 'warn',
-  plugins: [lightD3Node, pythonPrograms, scripts],
+  plugins: [lightD3Node, lightHttp, pythonPrograms, scripts],
   build: {
     ssr: true,
     target: 'node26',

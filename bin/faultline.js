@@ -20,6 +20,12 @@ const argv = process.argv.slice(2);
 const scripts = argv[0] === 'check' ? require('./quick-scripts.js') : undefined;
 const quick = scripts && scripts.loadQuickCheck();
 
+if (['test', 'replay', 'shrink'].includes(argv[0]) && !argv.includes('--help')) {
+  const { fillCache, useCache } = require('./compile-cache.js');
+  fillCache();
+  useCache();
+}
+
 async function start() {
   const isQuick = quick && quick.suffices(argv, process.env) && (await quick.preloadModel(argv, (url) => import(url)));
   if (!isQuick) return (await import('../dist/bundle/faultline.js')).runProcess();

@@ -30,6 +30,7 @@ const isCurrent = existsSync(RECORD) && readFileSync(RECORD, 'utf8') === sources
 if (!isCurrent || !process.argv.includes('--if-changed')) {
   rmSync(RECORD, { force: true });
   const { status } = spawnSync('npm run build:steps', { shell: true, stdio: 'inherit' });
+  rmSync('dist/compile-cache', { recursive: true, force: true });
   if (status === 0) writeFileSync(RECORD, sources);
   process.exitCode = status ?? 1;
 }

@@ -13,6 +13,7 @@ import { setInvocation } from '../../runner/shared/invocation.js';
 import { invocationOf } from './started-as.js';
 import { wallClock } from '../../src/time/clock.js';
 import { useTimeoutFactor } from '../../src/time/timeout-factor.js';
+import { keepSpares } from '../../runner/shared/spares.js';
 import { unlessStalled } from '../../runner/shared/stalls/stalls.js';
 import { nativeBlockError } from '../../runner/shared/stalls/succession.js';
 
@@ -35,6 +36,7 @@ export async function main(argv: readonly string[], context: CliContext): Promis
       return EXIT.usage;
     }
     const plugins = called === undefined || called.withoutPlugins ? [] : pluginsNamed(argv, context);
+    await using _spares = keepSpares();
     await unlessStalled(async () => {
       if (plugins.length > 0) await (await import('../../runner/registry/registered.js')).usePlugins(plugins);
       await succeed(context);

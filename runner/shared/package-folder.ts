@@ -20,3 +20,8 @@ function nameIn(path: string): string | undefined {
   if (!existsSync(path)) return undefined;
   return (JSON.parse(readFileSync(path, 'utf8')) as { readonly name?: string }).name;
 }
+
+/** The script and its argument that run a program of the bundle with the compile cache. */
+export function cachedProgram(name: string): readonly [string, string] {
+  return [join(packageFolder(), 'bin/cached.js'), join(packageFolder(), 'dist/bundle', name)];
+}

@@ -1,10 +1,9 @@
-import { join } from 'node:path';
 import { FaultlineError, spawn, type ClusterContext, type ProvisionRequest } from '../../../src/internal.js';
 import { orTimeout } from '../../shared/async.js';
 import { AGENT_REQUESTS, type AgentClient } from '../../shared/helpers/agent-requests.js';
 import { connectHelper } from '../../shared/helpers/helper-client.js';
 import { toolEnvironment } from '../../shared/helpers/run-tool.js';
-import { bundleFolder } from '../../shared/programs/bundle-files.js';
+import { cachedCommand } from '../../shared/programs/bundle-files.js';
 import { HOLDER_VARIABLE, marksOf } from '../../shared/programs/ledger.js';
 import { signalGroup } from '../../shared/programs/process-table.js';
 
@@ -32,7 +31,7 @@ export async function startHolder(
   { defer, onLost }: Pick<ClusterContext, 'defer' | 'onLost'>,
 ): Promise<Holder> {
   const config = JSON.stringify({ runId, self: name, lingerMs: 0, silenceMs: FOREVER_MS });
-  const command = [process.execPath, join(bundleFolder(), 'link-agent.js'), config];
+  const command = [...cachedCommand('link-agent.js'), config];
   // Entering the mount namespace again picks up a replaced root folder. Only a finished node is marked as one to enter.
   const script = `. "$0"; export ${HOLDER_VARIABLE}="$1"; shift; exec nsenter --mount=/proc/self/ns/mnt "$@"`;
   const child = spawn('unshare', [...NODE_NAMESPACES, 'sh', '-ec', script, setup, runDir, ...command], {

@@ -15,7 +15,7 @@ import { endsWithin } from '../../shared/async.js';
 import { toolEnvironment } from '../../shared/helpers/run-tool.js';
 import { NO_PERL } from '../../shared/power/boot-id.js';
 import { connectLayer, LAYER_PROGRAM } from '../../shared/power/layer.js';
-import { bundleFolder } from '../../shared/programs/bundle-files.js';
+import { cachedCommand } from '../../shared/programs/bundle-files.js';
 import { namespaces } from './enclosure.js';
 
 const DEVICE = '/dev/fuse';
@@ -44,7 +44,7 @@ function deviceRefusal(): { readonly ok: false; readonly why: string; readonly r
 }
 
 function tryLayer(): Support {
-  const { argv, env } = namespaces.enclose([process.execPath, join(bundleFolder(), LAYER_PROGRAM), '--try']);
+  const { argv, env } = namespaces.enclose([...cachedCommand(LAYER_PROGRAM), '--try']);
   const { status, stdout, stderr, error } = spawnSync(argv[0], argv.slice(1), {
     env: { ...toolEnvironment(), ...env },
     encoding: 'utf8',
@@ -76,8 +76,9 @@ export async function mountLayer(
     });
   const folder = join(runDir, 'nodes', name, 'data');
   await mkdir(folder, { recursive: true });
+  const [node, ...program] = cachedCommand(LAYER_PROGRAM);
   // Its own process group keeps the terminal's signals from it, since the nodes need it until they have stopped.
-  const child = spawn(process.execPath, [join(bundleFolder(), LAYER_PROGRAM), folder], {
+  const child = spawn(node, [...program, folder], {
     env: toolEnvironment(),
     stdio: ['pipe', 'pipe', 'ignore'],
     detached: true,

@@ -26,6 +26,12 @@ export function bundleFolder(here = dirname(fileURLToPath(import.meta.url))): st
   return found;
 }
 
+/** The command that runs a program of the bundle on this machine, with the compile cache. */
+export function cachedCommand(name: string): readonly [string, ...string[]] {
+  const folder = bundleFolder();
+  return [process.execPath, join(folder, '../../bin/cached.js'), join(folder, name)];
+}
+
 /** The paths of the bundled systems' programs within the bundle, such as `server/main.js`. */
 export function systemPrograms(folder = bundleFolder()): readonly string[] {
   const folders = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());

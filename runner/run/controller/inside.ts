@@ -5,6 +5,7 @@ import { stretched } from '../../../src/time/timeout-factor.js';
 import { usePlugins } from '../../registry/registered.js';
 import { filterWrites } from '../../shared/hidden-output.js';
 import { allowListenersForAllNodes } from '../../shared/listeners.js';
+import { keepSpares } from '../../shared/spares.js';
 import { unlessStalled } from '../../shared/stalls/stalls.js';
 import { noticeStalls } from '../../shared/stalls/thread-watch.js';
 import { handleStrayError } from '../../shared/stray-errors.js';
@@ -33,6 +34,7 @@ export function serveTasks(tasks: readonly ControllerTask[], openTarget: (plan: 
     learnSecretsOfPlan(input.plan);
     // The command filters the history and the logs.
     using _telling = knownSecrets().onPasswords((value) => send({ type: 'passwords', value }));
+    await using _spares = keepSpares();
     await usePlugins(plugins);
     const target = await openTarget(input.plan);
     const task = tasks.find((each) => each.name === name);

@@ -1,16 +1,15 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Launch } from '../../../src/control/namespaces.js';
 import { FaultlineError } from '../../../src/errors.js';
-import { spawn } from '../../../src/fence/own-work.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
 import { knownSecrets } from '../../../src/secrets/known.js';
 import { pluginsInUse } from '../../registry/registered.js';
-import { packageFolder } from '../../shared/package-folder.js';
+import { cachedProgram } from '../../shared/package-folder.js';
 import { LAST_WORDS_FD, nativeBlockError } from '../../shared/stalls/succession.js';
 import type { Target } from '../target.js';
+import { EXIT_MS, startController, startNextController } from './processes.js';
 import {
   packError,
   unpackError,
@@ -19,12 +18,6 @@ import {
   type TaskInput,
   type ToController,
 } from './protocol.js';
-
-/**
- * How long the namespaces may take to end after the task. They wait until every program that joined them has been
- * reaped, which a stopped `faultline enter` does not do.
- */
-const EXIT_MS = 3000;
 
 /**
  * Runs a task where it can reach the plan's nodes: in a controller inside new namespaces, or else in this process.
@@ -42,6 +35,12 @@ export async function runTask<Input extends TaskInput, Message, Result>(
   return runInController(launch, task, input, receive, signal);
 }
 
+/** Gets the controller for another task with this input ready, if that would need one. */
+export function expectTask(target: Target, input: TaskInput): void {
+  const launch = launchOf(target, input);
+  if (launch !== undefined) startNextController(launch);
+}
+
 /** Like `runTask`, always in a controller. If `onOutput` is set, it gets each line that the controller prints. */
 export async function runInController<Input extends TaskInput, Message, Result>(
   launch: Launch & { readonly onOutput?: (line: string) => void },
@@ -51,13 +50,7 @@ export async function runInController<Input extends TaskInput, Message, Result>(
   signal: AbortSignal,
 ): Promise<Result> {
   signal.throwIfAborted();
-  const output = launch.onOutput === undefined ? 'inherit' : 'pipe';
-  // Detached, so that Ctrl-C reaches only this process, which passes it on.
-  const child = spawn(launch.argv[0], launch.argv.slice(1), {
-    env: { ...process.env, ...launch.env },
-    stdio: ['ignore', output, output, 'ipc', 'pipe'],
-    detached: true,
-  });
+  const child = startController(launch, launch.onOutput === undefined ? 'inherit' : 'pipe');
   if (launch.onOutput !== undefined) readOutput(child, launch.onOutput);
   let lastWords = '';
   child.stdio[LAST_WORDS_FD]
@@ -110,7 +103,7 @@ function readOutput(child: ChildProcess, onLine: (line: string) => void): void {
 }
 
 export function controllerCommand(): Launch['argv'] {
-  return [process.execPath, ...process.execArgv, join(packageFolder(), 'dist/bundle/controller.js')];
+  return [process.execPath, ...process.execArgv, ...cachedProgram('controller.js')];
 }
 
 function launchOf({ provider }: Target, { plan }: TaskInput): Launch | undefined {

@@ -21,7 +21,7 @@ import type { InterimFinding, RunParts, SuspectedLag } from '../record/provision
 import { recordRun, type KeptRun, type RecordSinks, type RunOutcome } from '../record/record.js';
 import { RoomWatch } from '../record/room-watch.js';
 import type { Target } from '../target.js';
-import { runTask } from './outside.js';
+import { expectTask, runTask } from './outside.js';
 import type { ControllerTask, TaskInput } from './protocol.js';
 
 /** The most events that are checked before the nodes are removed. */
@@ -56,6 +56,9 @@ export const recordTask: ControllerTask<Input, Message, RunOutcome> = {
 export function record(target: Target, plan: StoredPlan, sinks: RecordSinks, signal: AbortSignal): Promise<RunOutcome> {
   if (plan.links !== 'packets') return recordHere(target, plan, sinks, signal);
   const receive = (message: Message): void => {
+    // The next controller loads while this run ends and is checked. Earlier, it would disturb the load.
+    const isEnding = 'phase' in message && (message.phase === 'final' || message.phase === 'done');
+    if (isEnding && sinks.kept === undefined && !signal.aborted) expectTask(target, { plan });
     if ('event' in message) sinks.event?.(message.event);
     else if ('phase' in message) sinks.phase?.(message.phase, message.limitMs);
     else if ('log' in message) sinks.log?.(message.log);
