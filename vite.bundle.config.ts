@@ -162,7 +162,8 @@ const CHUNKS = [
   {
     name: 'schemas',
     test: new RegExp(
-      '/store/(app-tests|budget|crash-points|families|lives|migrate|portion|reach|schema|sources|stepping|timing)\\.js',
+      '/store/(app-tests|budget|crash-points|deployed|families|lives|migrate[\\w-]*|portion|reach|schema|sources' +
+        '|stepping|timing)\\.js',
     ),
     // The programs on nodes need zod without them.
     includeDependenciesRecursively: false,
