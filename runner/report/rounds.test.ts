@@ -54,7 +54,7 @@ it.each([
 it.each([
   [undefined, 'after 7.6 s because'],
   [70, 'after 7.6 s because'],
-  [8900, 'after 7.6 s of load (from 8.9 s to 16.5 s) because'],
+  [8900, 'after 7.6 s (from 8.9 s to 16.5 s) because'],
 ])('says when a shortened load ended on the clock of the findings, if it began at %s ms', (began, words) => {
   expect(earlyEndText({ shortenedToMs: 7600, shortenedLoadBeganMs: began } as StoredResults)).toContain(words);
 });

@@ -37,7 +37,7 @@ function loadWords(loadMs: number, beganMs = 0): string {
   if (beganMs < NOTABLE_START_MS) return showSpan(loadMs);
   const from = showTime(beganMs * NS_PER_MS, 1);
   const to = showTime((beganMs + loadMs) * NS_PER_MS, 1);
-  return `${showSpan(loadMs)} of load (from ${from} to ${to})`;
+  return `${showSpan(loadMs)} (from ${from} to ${to})`;
 }
 
 /** Says what is left for other runs, if anything. Only the full text says how to get steered elections. */

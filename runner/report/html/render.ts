@@ -119,7 +119,6 @@ function pageOf(input: ReportInput, history: AnalyzedHistory, logs: PlacedLogs, 
   const body = html`<header><a class="skip" href="#timeline">Skip to the timeline</a>
     ${originLine(plan, run)}
     ${answerBlock(results, plan, lead, { explanation, messages })}${setupComesFirst && setup}
-    ${livesBlock(results, plan)}
     ${tests && testsBlock(tests, ofTests, circumstances)}
     ${results.verdict === 'valid' && [figuresLine(results), coverageTables(plan, results)]}
     ${proof}
@@ -127,6 +126,7 @@ function pageOf(input: ReportInput, history: AnalyzedHistory, logs: PlacedLogs, 
     ${results.calls !== undefined && ofTests.length === 0 && html`<p id="calls">${results.calls}</p>`}
     ${otherKinds(decisive, (example) => anchorOf(findings.get(example)))}
     ${tests === undefined && roundsPointer(rounds, symptom, circumstances)}
+    ${livesBlock(results, plan)}
     ${aboutRun(input)}${!setupComesFirst && setup}
     ${contents({ incident, lead, levels, tiers, groups }, results)}</header><main>
     ${incident && timeline}

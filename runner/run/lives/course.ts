@@ -1,9 +1,8 @@
 /** What a life has played, as its notes tell it. */
-import { changesData } from '../../../src/history/changes.js';
 import { phaseStart, roundEndNote, roundStartNote } from '../../../src/history/notes.js';
+import type { Op } from '../../../src/history/op.js';
 import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import type { Round } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
 
@@ -24,9 +23,7 @@ export interface Course {
   readonly rounds: readonly PlayedRound[];
 }
 
-/** The rounds that a stuck system met after its last write have tested nothing, and do not count as played. */
-export function courseOf(plan: Pick<Plan, 'rounds'>, history: AnalyzedHistory, isStuck: boolean): Course {
-  const { notes } = history;
+export function courseOf(plan: Pick<Plan, 'rounds'>, notes: readonly Op[]): Course {
   const lastNs = notes.at(-1)?.time ?? 0;
   const startNs = phaseStart(notes, 'load')?.time ?? lastNs;
   const endNs = (phaseStart(notes, 'heal') ?? phaseStart(notes, 'final'))?.time ?? lastNs;
@@ -37,20 +34,12 @@ export function courseOf(plan: Pick<Plan, 'rounds'>, history: AnalyzedHistory, i
     const ms = ((starts[i + 1]?.time ?? endNs) - time) / NS_PER_MS;
     return { start, end: ends[i], planned: plan.rounds?.[start.planned ?? -1], fromNs: time, ms };
   });
-  const servedNs = isStuck ? lastWriteNs(history) : Infinity;
-  // The fault that follows that write may belong to the next round.
-  const fatal = history.faults.find((fault) => fault.to >= servedNs);
-  const untilNs = fatal?.from ?? Infinity;
-  return {
-    startMs: startNs / NS_PER_MS,
-    loadMs: (endNs - startNs) / NS_PER_MS,
-    rounds: rounds.filter(({ fromNs }) => fromNs <= untilNs),
-  };
+  return { startMs: startNs / NS_PER_MS, loadMs: (endNs - startNs) / NS_PER_MS, rounds };
 }
 
-function lastWriteNs({ clients }: AnalyzedHistory): number {
-  const last = clients.findLast(({ invoke, completion }) => completion?.type === 'ok' && changesData(invoke));
-  return last?.completion?.time ?? 0;
+/** Drops the rounds that began after the system had gone wrong. They have tested nothing, and are still owed. */
+export function until(course: Course, timeNs: number): Course {
+  return { ...course, rounds: course.rounds.filter(({ fromNs }) => fromNs <= timeNs) };
 }
 
 export function endNsOf({ fromNs, ms }: PlayedRound): number {

@@ -9,8 +9,8 @@ import { Findings } from './findings.js';
 import { isCutShort, restOf, youngPlan } from './next-plan.js';
 import type { Circumstances, Sighting } from './sighting.js';
 
-const CUT: Circumstances = { nemesis: 'partition', sequence: 'depose', point: undefined, harmsDisk: false };
-const POWER: Circumstances = { nemesis: 'power', sequence: 'blackout', point: undefined, harmsDisk: true };
+const CUT: Circumstances = { timeNs: 0, nemesis: 'partition', sequence: 'depose', point: undefined, harmsDisk: false };
+const POWER: Circumstances = { ...CUT, nemesis: 'power', sequence: 'blackout', harmsDisk: true };
 const at = (path: string): Circumstances => ({
   ...POWER,
   point: { phase: 'serving', side: 'after', step: 'write', path },

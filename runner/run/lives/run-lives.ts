@@ -11,7 +11,7 @@ import { operationsFitting } from '../plan/capacity.js';
 import { LEAST_TIME_MS } from '../plan/families.js';
 import { runAndStore, type HeldRun, type JudgedLife, type StoreOptions } from '../run.js';
 import type { Target } from '../target.js';
-import { courseOf, type Course } from './course.js';
+import { courseOf, until, type Course } from './course.js';
 import { detourText, nextDetour, withDetour } from './detours.js';
 import { Findings, type Distinct } from './findings.js';
 import { isCutShort, restOf, youngPlan } from './next-plan.js';
@@ -22,6 +22,8 @@ import { resultsOfRun, type Tally } from './verdict.js';
 const MAX_LIVES = 12;
 const MAX_FINDINGS = 5;
 const MAX_YOUNG = 3;
+/** Rounds are played again after a finding that showed late, but only for this multiple of the usual load. */
+const MAX_STRETCH = 4;
 /** A life needs this much of --budget for its load. */
 const LEAST_LOAD_MS = 15_000;
 
@@ -101,7 +103,7 @@ class Series {
     if (finding === undefined || life.results.interrupted || !isCutShort(plan, course)) return undefined;
     const detour = nextDetour(finding.sightings, finding.detours);
     const isBlocked = detour === undefined && finding.sightings.length > 1;
-    const reason = isBlocked ? `no life got past the finding "${finding.sightings[0].name}"` : this.#limit(plan);
+    const reason = isBlocked ? `no life got past the finding "${finding.sightings[0].name}"` : this.#limit(plan, course);
     if (reason !== undefined) return void (this.#tally.stopped = reason);
     const rest = restOf(plan, course, this.#findings.news.length > 0);
     if (detour === undefined) return rest;
@@ -109,9 +111,10 @@ class Series {
     return withDetour(rest, detour);
   }
 
-  #limit(plan: StoredPlan): string | undefined {
+  #limit(plan: StoredPlan, { loadMs }: Course): string | undefined {
     if (this.#findings.news.length >= MAX_FINDINGS) return `it had ${MAX_FINDINGS} findings`;
     if (this.#tally.count >= this.most) return `it had ${this.most} lives (see --lives)`;
+    if ((plan.life?.spentMs ?? 0) + loadMs > MAX_STRETCH * plan.timeMs && isOpenEnded(plan)) return 'it had run for long enough';
     const leftMs = budgetLeftMs(withSpentBudget(plan, this.context.uptimeMs?.() ?? 0));
     return leftMs < LEAST_LOAD_MS ? 'its --budget was used up' : undefined;
   }
@@ -168,9 +171,11 @@ class Series {
     const life = await this.stored.play(target, plan);
     const { results } = life;
     const history = new AnalyzedHistory(life.history, plan.nemesisTraits);
-    const course = courseOf(life.plan, history, results.kind === 'liveness' || results.stuck !== undefined);
+    const whole = courseOf(life.plan, history.notes);
     const { operations } = target.test.workload(plan.workload);
-    const sighting = sightingOf({ plan, results, history, course, operations });
+    const sighting = sightingOf({ plan, results, history, course: whole, operations });
+    const isDamaged = results.kind === 'liveness' || (sighting?.nature === 'divergence' && !sighting.isKnown);
+    const course = until(whole, (isDamaged ? sighting?.fault?.timeNs : undefined) ?? Infinity);
     const finding = sighting && this.#findings.add(sighting, life, number);
     this.#count(results, course);
     if (number === 1 || finding?.example === life) this.stored.keep(life);

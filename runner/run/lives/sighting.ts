@@ -1,17 +1,14 @@
 /** What is known about the finding that leads in one life, so that it can be compared with those of other lives. */
 import { pointIn, type CrashPoint } from '../../../src/history/crash-points.js';
 import { KEY_CAME_BACK } from '../../../src/history/deletes.js';
-import type { RecordedFault } from '../../../src/history/faults.js';
 import type { WorkloadOperations } from '../../../src/plugin/operation.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { leadingIncident, type Incident } from '../../analysis/incident.js';
 import { LOST } from '../../analysis/lost-write.js';
 import { runFindings } from '../../store/run-findings.js';
 import type { Plan, StoredResults } from '../../store/schema.js';
-import { endNsOf, type Course } from './course.js';
-
-/** The faults with these needs take away or damage what a node has written. */
-const DISK_NEEDS: readonly string[] = ['power-loss', 'disk-damage', 'full-disk', 'slow-disk'];
+import type { Course } from './course.js';
+import { harmsDisks, suspectOf } from './suspect.js';
 
 /** Once the replicas of a system have diverged, it may show any of these. */
 const DIVERGENCE: readonly string[] = [LOST, KEY_CAME_BACK, 'replicas-disagree', 'two-leaders', 'reused-term'];
@@ -25,17 +22,18 @@ export interface Sighting {
   readonly symptoms: readonly string[];
   readonly isKnown: boolean;
   readonly nature: Nature;
-  /** The last fault before it. Undefined if it came before all faults. */
+  /** The fault that has most likely led to it. Undefined if it came before all faults. */
   readonly fault: Circumstances | undefined;
   /** The operation that showed it, if the load can do without that one. */
   readonly operation: string | undefined;
 }
 
 export interface Circumstances {
+  readonly timeNs: number;
   readonly nemesis: string;
   readonly sequence: string | undefined;
   readonly point: CrashPoint | undefined;
-  /** Whether a fault around it could harm the disks of most nodes, which no protocol can make up for. */
+  /** Whether that fault, or one before it in its round, could harm the disks of most nodes. */
   readonly harmsDisk: boolean;
 }
 
@@ -57,7 +55,7 @@ export function sightingOf(evidence: Evidence): Sighting | undefined {
     .filter(({ knownAs }) => isKnown || knownAs === undefined)
     .map((finding) => finding.name);
   const incident = leadingIncident(results, history);
-  const operation = suspectsOf(incident, history).find((f) => operations[f]?.optional === true);
+  const operation = operationsAt(incident, history).find((f) => operations[f]?.optional === true);
   const nature = natureOf(all[0]?.kind ?? '', incident);
   return { name, symptoms, isKnown, nature, fault: circumstancesOf(incident, evidence), operation };
 }
@@ -67,31 +65,23 @@ function natureOf(kind: string, incident: Incident | undefined): Nature {
   return incident === undefined || incident.sign === 'failure' ? 'failure' : 'answer';
 }
 
-/** A system that is stuck has no incident, but its course ends with the round that it did not recover from. */
 function circumstancesOf(incident: Incident | undefined, evidence: Evidence): Circumstances | undefined {
   const { plan, history, course } = evidence;
-  const lastRound = course.rounds.at(-1);
-  const untilNs = incident?.at.time ?? (lastRound === undefined ? Infinity : endNsOf(lastRound));
-  const before = history.faults.filter((fault) => history.onsetOf(fault) <= untilNs);
-  const last = before.at(-1);
-  if (last === undefined) return undefined;
-  const round = course.rounds.findLast(({ fromNs }) => fromNs <= last.from);
-  // A loss may show only some rounds after its cause.
-  const sinceNs = Math.min(round?.fromNs ?? last.from, incident?.from.time ?? Infinity);
-  const harmsDisk = ({ nemesis, to, targets }: RecordedFault): boolean =>
-    to >= sinceNs &&
-    2 * targets.length > plan.nodes &&
-    plan.nemesisTraits[nemesis]?.needs.some((need) => DISK_NEEDS.includes(need)) === true;
+  const suspect = suspectOf(incident, history, plan);
+  if (suspect === undefined) return undefined;
+  const round = course.rounds.findLast(({ fromNs }) => fromNs <= suspect.from);
+  const ofRound = history.faults.filter(({ from }) => from >= (round?.fromNs ?? suspect.from) && from <= suspect.from);
   return {
-    nemesis: last.nemesis,
+    timeNs: suspect.from,
+    nemesis: suspect.nemesis,
     sequence: round?.start.sequence,
-    point: pointIn(last.details),
-    harmsDisk: before.some(harmsDisk),
+    point: pointIn(suspect.details),
+    harmsDisk: ofRound.some((fault) => harmsDisks(fault, plan)),
   };
 }
 
 /** The operation with the wrong answer, or those that a node had left unanswered when it failed. */
-function suspectsOf(incident: Incident | undefined, history: AnalyzedHistory): readonly string[] {
+function operationsAt(incident: Incident | undefined, history: AnalyzedHistory): readonly string[] {
   if (incident?.sign !== 'failure') return incident?.wrong === undefined ? [] : [incident.wrong.invoke.f];
   const { time } = incident.at;
   const [first] = history.unknownOutcomes;
