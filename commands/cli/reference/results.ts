@@ -91,6 +91,11 @@ function fileBlocks(): Blocks {
     definitions('file', { ...RUN_FILES, ...OTHER_FILES }),
     'JSON schemas list the fields of [`run.json`](../schema/run.schema.json), ' +
       '[`plan.json`](../schema/plan.schema.json) and [`results.json`](../schema/results.schema.json).',
+    'Each [life](../guide/reading-a-result.md#several-findings-in-one-run) of a run is stored in this way, and ' +
+      '`life` in its plan says what it has inherited. The first life, and each that was the first to show a ' +
+      'finding, has a folder of its own and a row in the index. The others are in `lives/2`, `lives/3` and so on ' +
+      'inside the first, and have no pages. The life that gives the verdict lists all distinct findings under ' +
+      '`lives` in its results.',
     'A run that crashes has no `results.json` or report, and the last entry of `runner.log` gives the error. If its ' +
       'history is cut off, `check` warns and judges the rest as an interrupted run.',
     '## Files of the results folder',

@@ -103,7 +103,9 @@ class Series {
     if (finding === undefined || life.results.interrupted || !isCutShort(plan, course)) return undefined;
     const detour = nextDetour(finding.sightings, finding.detours);
     const isBlocked = detour === undefined && finding.sightings.length > 1;
-    const reason = isBlocked ? `no life got past the finding "${finding.sightings[0].name}"` : this.#limit(plan, course);
+    const reason = isBlocked
+      ? `no life got past the finding "${finding.sightings[0].name}"`
+      : this.#limit(plan, course);
     if (reason !== undefined) return void (this.#tally.stopped = reason);
     const rest = restOf(plan, course, this.#findings.news.length > 0);
     if (detour === undefined) return rest;
@@ -114,7 +116,8 @@ class Series {
   #limit(plan: StoredPlan, { loadMs }: Course): string | undefined {
     if (this.#findings.news.length >= MAX_FINDINGS) return `it had ${MAX_FINDINGS} findings`;
     if (this.#tally.count >= this.most) return `it had ${this.most} lives (see --lives)`;
-    if ((plan.life?.spentMs ?? 0) + loadMs > MAX_STRETCH * plan.timeMs && isOpenEnded(plan)) return 'it had run for long enough';
+    if ((plan.life?.spentMs ?? 0) + loadMs > MAX_STRETCH * plan.timeMs && isOpenEnded(plan))
+      return 'it had run for long enough';
     const leftMs = budgetLeftMs(withSpentBudget(plan, this.context.uptimeMs?.() ?? 0));
     return leftMs < LEAST_LOAD_MS ? 'its --budget was used up' : undefined;
   }
