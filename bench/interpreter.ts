@@ -132,7 +132,6 @@ async function measure(generator: Source, journal: boolean): Promise<Measurement
     await interpret({
       generator,
       threads: THREADS,
-      nemeses: new Map([['idle', async () => null]]),
       openClient: async () => new InstantClient(),
       nodeOf: (thread) => `n${(thread % 5) + 1}`,
       clock,

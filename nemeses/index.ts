@@ -1,7 +1,7 @@
 /**
  * The built-in nemeses. When several run together, these rules apply:
  *
- * - Each has its own thread, schedule and pace, and one active fault at a time. Faults of different nemeses overlap.
+ * - Each has its own schedule and pace, and one active fault at a time. Faults of different nemeses overlap.
  * - Link faults combine: a link is cut while any owner cuts it, and delays add up. Each nemesis removes only its own.
  * - `kill` restarts only nodes that it killed, and `pause` resumes only nodes that it paused. If a paused node is
  *   killed, `kill` restarts it and `pause` has nothing to resume. The evidence mentions targets that another fault had

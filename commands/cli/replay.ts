@@ -29,6 +29,7 @@ import { adminNames } from '../../runner/store/fault-names.js';
 import { FILES, RunFolder } from '../../runner/store/run-folder.js';
 import { hasEndedEarly } from '../../runner/store/run-row.js';
 import type { StoredPlan, StoredResults } from '../../runner/store/schema.js';
+import { scriptRound } from '../../runner/store/script.js';
 import { isOpenEnded } from '../../runner/store/timing.js';
 import { earlierRun, type EarlierRun } from '../../runner/store/earlier-run.js';
 import { failureOfHolds, hasRecurred, recurrenceText } from '../check/recurrence.js';
@@ -173,7 +174,7 @@ async function replayLive(
 
 async function withRecordedFaults(plan: StoredPlan, { folder, results }: Original): Promise<StoredPlan> {
   const history = await historyIn(folder, plan);
-  const faults = plan.script?.faults ?? [...faultsOf(history)];
+  const faults = plan.script?.round?.steps ?? faultsOf(history);
   // A violation may have ended the load before its first fault.
   const isCutShort = results !== undefined && hasEndedEarly(results);
   // An application's races need no faults.
@@ -185,9 +186,9 @@ async function withRecordedFaults(plan: StoredPlan, { folder, results }: Origina
   // Rounds are played again, because the leader will not be the same node at the same time.
   if (plan.rounds !== undefined) return { ...withPinnedPoints(plan, history), origin: folder.dir };
   // A load without --time goes on beyond its usual length while faults are owed.
-  const lastMs = faults.reduce((most, { untilMs }) => Math.max(most, Math.ceil(untilMs)), 0);
+  const lastMs = faults.reduce((most, { to }) => Math.max(most, Math.ceil(to.atMs)), 0);
   const timeMs = plan.mayRunLonger === true ? Math.max(plan.timeMs, lastMs) : plan.timeMs;
-  return { ...plan, timeMs, script: { ...plan.script, faults }, origin: folder.dir };
+  return { ...plan, timeMs, script: { ...plan.script, round: scriptRound(faults) }, origin: folder.dir };
 }
 
 async function repeat(

@@ -9,7 +9,8 @@ import { replacedParts } from '../../runner/registry/registered.js';
 import { blindProbeLines, faultLengthText, shortLoadText } from '../../runner/run/report.js';
 import { partsOf } from '../../runner/run/plan/parts.js';
 import { postponing } from '../../runner/run/record/gates.js';
-import { clientSchedule, faultSchedule } from '../../runner/run/record/load-phase.js';
+import { clientSchedule } from '../../runner/run/record/load-phase.js';
+import { faultSchedule, keepsOwnPace } from '../../runner/run/record/rounds/paced-faults.js';
 import { usesClockFile } from '../../runner/run/plan/obstacles.js';
 import { usesLayer } from '../../runner/run/plan/power.js';
 import { buildRun, clusterNeeds, type RunParts } from '../../runner/run/record/provision.js';
@@ -111,7 +112,7 @@ function simulated(target: Target, plan: StoredPlan, host?: HostReport): readonl
     log: () => {},
   });
   const work = parts.workload.steersItself ? sleep(plan.timeMs) : clientSchedule(plan, parts, run);
-  const independent = parts.nemeses.filter((nemesis) => plan.rounds === undefined || nemesis.drawFault === undefined);
+  const independent = parts.nemeses.filter((nemesis) => keepsOwnPace(nemesis, plan));
   const isCalm = (timeNs: number): boolean => timeNs < (plan.calmMs ?? 0) * NS_PER_MS;
   const faults = independent.map((nemesis) =>
     postponing(isCalm, faultSchedule(nemesis.name, nemesis.create(run), run)),

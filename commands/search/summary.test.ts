@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { scriptRound } from '../../runner/store/script.js';
 import { addFigures, failureOf, figuresOf, isFailure, NO_FIGURES, summarize, type RunSummary } from './summary.js';
 import { basePlan, shortPlan, valid } from './testing/plans.js';
 
@@ -57,7 +58,7 @@ describe('the reason for a verdict', () => {
 });
 
 it('does not count a run without operations as a failure', async () => {
-  const plan = { ...shortPlan(1), script: { load: [], faults: [], final: [], core: null } };
+  const plan = { ...shortPlan(1), script: { load: [], round: scriptRound([]), final: [], core: null } };
   const summary = await summarize(plan, new AbortController().signal);
   expect(summary).toMatchObject({ verdict: 'unknown', operations: 0 });
   expect(isFailure(summary)).toBe(false);

@@ -150,7 +150,7 @@ function row(name: string, first: string, second: string): ComparedRow {
 function settingsOf({ plan, run }: RunFiles): ReadonlyMap<string, string> {
   if (plan === undefined) return new Map();
   const { nemeses, timeMs, leastTimeMs, script, ...rest } = plan;
-  const scripted = script && { operations: script.load?.length, faults: script.faults?.length };
+  const scripted = script && { operations: script.load?.length, faults: script.round?.steps.length };
   return plannedOf({
     ...defined({ revision: run?.revision, script: scripted && defined(scripted) }),
     faults: nemeses,

@@ -45,15 +45,15 @@ export function faultNames(
 
 /** The administrative calls of a plan in `--nemesis` syntax. Shrinking may have removed them all from its script. */
 export function adminNames({ admin, script }: Pick<StoredPlan, 'admin' | 'script'>): readonly string[] {
-  const isRemoved = script?.faults?.every(({ nemesis }) => nemesis !== ADMIN) === true;
+  const isRemoved = script?.round?.steps.every(({ fault }) => fault !== ADMIN) === true;
   if (admin === undefined || isRemoved) return [];
   return admin.named === 'each' ? admin.calls.map((name) => `${ADMIN}/${name}`) : [ADMIN];
 }
 
 /** The kinds of a nemesis that are left in a shrunk run, if any of them names nodes. */
 function scriptedCuts({ script }: Pick<StoredPlan, 'script'>, name: string): readonly string[] | undefined {
-  const kinds = script?.faults?.flatMap(({ nemesis, value }) =>
-    nemesis === name ? (faultNote(value)?.kind ?? []) : [],
+  const kinds = script?.round?.steps.flatMap(({ fault, value }) =>
+    fault === name ? (faultNote(value)?.kind ?? []) : [],
   );
   return kinds?.some(namesNodes) === true ? [...new Set(kinds)] : undefined;
 }

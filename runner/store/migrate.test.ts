@@ -77,6 +77,16 @@ describe('a stored plan', () => {
     expect(planWith({})).not.toHaveProperty('timing');
   });
 
+  it('has the faults of its script in one round', () => {
+    const value = { kind: 'one', order: ['n2', 'n1'] };
+    const plan = planWith({ script: { load: [], faults: [{ nemesis: 'kill', atMs: 10, untilMs: 30.5, value }] } });
+    const steps = [{ fault: 'kill', value, at: 'any', from: { atMs: 10 }, to: { atMs: 30.5 } }];
+    expect(plan.script).toEqual({ load: [], round: { sequence: 'script', steps, calm: 0 } });
+    expect(stored(plan).plan()).toEqual(plan);
+    expect(planWith({ script: { faults: [] } }).script?.round?.steps).toEqual([]);
+    expect(planWith({ script: {} }).script).toEqual({});
+  });
+
   it('aims at any node instead of an arbiter', () => {
     const { rounds } = planWith({ rounds: [round('cut', { at: 'arbiter', beside: 'arbiter' })] });
     expect(rounds).toEqual([round('cut', { at: 'any', beside: 'any' })]);

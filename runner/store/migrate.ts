@@ -13,12 +13,27 @@ import { PRIORITY, type StoredFamily } from './families.js';
 import { roundsSchema } from './migrate-rounds.js';
 import { forHiddenShard, type Round } from './rounds.js';
 import { planSchema, resultsSchema, type StoredChecker, type StoredPlan, type StoredResults } from './schema.js';
+import { scriptRound, timedStep } from './script.js';
+
+/** The faults of a script were once a list of their own. */
+const scriptSchema = planSchema.shape.script
+  .unwrap()
+  .extend({
+    faults: z
+      .array(z.object({ nemesis: z.string(), atMs: z.number(), untilMs: z.number(), value: z.unknown() }))
+      .exactOptional(),
+  })
+  .transform(({ faults, ...script }) => {
+    const steps = faults?.map(({ nemesis, value, atMs, untilMs }) => timedStep(nemesis, value, atMs, untilMs));
+    return steps === undefined ? script : { ...script, round: scriptRound(steps) };
+  });
 
 /** plan.json of any version. */
 export const planFileSchema = planSchema.extend({
   ownership: planSchema.shape.ownership.exactOptional(),
   nemesisTraits: planSchema.shape.nemesisTraits.exactOptional(),
   rounds: roundsSchema.exactOptional(),
+  script: scriptSchema.exactOptional(),
   /** Before 0.34, `rounds` was always a plain list, and these were played in each shard. */
   shardRounds: roundsSchema.exactOptional(),
   /** This stood for both `checksDuringLoad` and `mayRunLonger`. */

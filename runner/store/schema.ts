@@ -46,7 +46,13 @@ const timedOpSchema = z.object({
   value: z.unknown(),
   pauseMs: z.number().exactOptional(),
 });
-const timedFaultSchema = z.object({ nemesis: z.string(), atMs: z.number(), untilMs: z.number(), value: z.unknown() });
+const timeSchema = z.object({ atMs: z.number() });
+/** `fault` is the name of the nemesis. */
+const timedStepSchema = roundSchema.shape.steps.element.extend({
+  value: z.unknown(),
+  from: timeSchema,
+  to: timeSchema,
+});
 
 /**
  * A fixed schedule that replaces the choices of the workload and the nemeses, for replaying and shrinking. Times are in
@@ -56,8 +62,8 @@ const timedFaultSchema = z.object({ nemesis: z.string(), atMs: z.number(), until
 const scriptSchema = z.object({
   /** Client operations of the load phase. */
   load: z.array(timedOpSchema).exactOptional(),
-  /** Faults, from their start to their stop. */
-  faults: z.array(timedFaultSchema).exactOptional(),
+  /** All faults of the load phase. It replaces `rounds` and the pace of each nemesis. */
+  round: roundSchema.extend({ steps: z.array(timedStepSchema) }).exactOptional(),
   /** The healthy quorum, the faults of the other nodes, and the client operations. Null skips this phase. */
   core: z
     .object({ core: z.array(z.string()), ailments: z.record(z.string(), z.string()), ops: z.array(timedOpSchema) })
@@ -68,7 +74,7 @@ const scriptSchema = z.object({
 });
 export type StoredScript = z.infer<typeof scriptSchema>;
 export type StoredTimedOp = z.infer<typeof timedOpSchema>;
-export type StoredTimedFault = z.infer<typeof timedFaultSchema>;
+export type TimedStep = z.infer<typeof timedStepSchema>;
 
 const patternsSchema = z.array(z.object({ source: z.string(), flags: z.string() }));
 const logPatternsSchema = z.object({
@@ -159,7 +165,10 @@ export const planSchema = z.object({
     .exactOptional(),
   /** Whether a random quorum must make progress after the load while the rest stays broken. Defaults to false. */
   core: z.boolean().exactOptional(),
-  /** The rounds of faults, which repeat if the load outlasts them. If absent, each nemesis acts independently. */
+  /**
+   * The rounds of sequences, which repeat if the load outlasts them. If absent, the faults are independent: the run
+   * draws timed rounds for each nemesis, from the seed and `paces`.
+   */
   rounds: z.array(roundSchema).exactOptional(),
   /**
    * If set, the length of the load depends on the measured elections: it is between this and `timeMs`, unless the

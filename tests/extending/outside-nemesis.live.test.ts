@@ -62,7 +62,7 @@ export const append = defineWorkload({
 });`,
 );
 
-const COMMON = ['--plugin', PLUGIN, '--seed', '1', '--nodes', '3'];
+const COMMON = ['--plugin', PLUGIN, '--nodes', '3'];
 const LOSSY = '--cluster sim --workload append --bug skip-fsync --time 8s --rate 20'.split(' ');
 
 function losses({ checkers }: StoredResults): string {
@@ -73,19 +73,21 @@ function losses({ checkers }: StoredResults): string {
 
 /** The planned faults of `kill` when another nemesis runs beside it. */
 async function killsBeside(other: string): Promise<readonly string[]> {
-  const { stdout } = await faultline('plan', ...COMMON, '--schedule', 'independent', '--nemesis', `kill,${other}`);
+  const faults = ['--seed', '1', '--schedule', 'independent', '--nemesis', `kill,${other}`];
+  const { stdout } = await faultline('plan', ...COMMON, ...faults);
   return stdout.split('\n').filter((line) => /^ +[\d.]+ s .*kill/.test(line));
 }
 
 describe.each([
-  ['short', 'in the dark'],
-  ['long', 'killed'],
-])('a nemesis from a plug-in in the %s form', { timeout: 60_000 }, (name, label) => {
+  ['short', 'in the dark', '6'],
+  ['long', 'killed', '1'],
+])('a nemesis from a plug-in in the %s form', { timeout: 60_000 }, (name, label, seed) => {
   const results = join(folder, name);
   let run: RunFolder;
 
   beforeAll(async () => {
-    const { exitCode, stderr } = await faultline('test', ...COMMON, ...LOSSY, '--nemesis', name, '--results', results);
+    const own = ['--seed', seed, '--nemesis', name, '--results', results];
+    const { exitCode, stderr } = await faultline('test', ...COMMON, ...LOSSY, ...own);
     expect(exitCode, stderr).toBe(1);
     run = RunFolder.open(realpathSync(join(results, 'latest')));
   }, 60_000);

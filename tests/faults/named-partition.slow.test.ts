@@ -3,6 +3,7 @@ import { clusters } from '../../runner/registry/built-ins.js';
 import { faultPhrase } from '../../runner/run/judge/fault-phrase.js';
 import { onFewerNodes } from '../../commands/search/shrink/script-edit.js';
 import { faultNames } from '../../runner/store/fault-names.js';
+import { scriptRound, timedStep } from '../../runner/store/script.js';
 import { faultsOf, History } from '../../src/internal.js';
 import { planRun, runInMemory } from '../support/implied-target.js';
 
@@ -39,7 +40,7 @@ describe('a partition between named nodes', () => {
   it('exposes a bug, and shrinking keeps its nodes', async () => {
     const { plan, verdict, faults } = await simulate('split:n1+n2', { bug: ['local-read'] });
     expect(verdict).toBe('invalid');
-    const script = { faults: [{ nemesis: 'partition', atMs: 0, untilMs: 1, value: { kind: faults[0]?.kind } }] };
+    const script = { round: scriptRound([timedStep('partition', { kind: faults[0]?.kind }, 0, 1)]) };
     expect(onFewerNodes({ ...plan, script }, 3)).toBeUndefined();
     expect(faultNames({ nemeses: plan.nemeses, script })).toEqual(['partition/split:n1+n2/n3+n4+n5']);
   });

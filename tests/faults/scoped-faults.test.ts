@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { clusters } from '../../runner/registry/built-ins.js';
 import { faultsOf as scriptedFaults } from '../../runner/run/record/script.js';
+import { scriptRound } from '../../runner/store/script.js';
 import { onFewerNodes } from '../../commands/search/shrink/script-edit.js';
 import { faultsOf, History } from '../../src/internal.js';
 import { planRun, runInMemory } from '../support/implied-target.js';
@@ -22,7 +23,9 @@ describe('a fault that is aimed at some nodes', () => {
     const { plan, ops, verdict, faults } = await simulate('kill/all:n2+n4');
     expect(verdict).toBe('valid');
     expect(new Set(faults.map(({ targets }) => targets.toSorted().join()))).toEqual(new Set(['n2,n4']));
-    expect(onFewerNodes({ ...plan, script: { faults: [...scriptedFaults(History.from(ops))] } }, 3)).toBeUndefined();
+    expect(
+      onFewerNodes({ ...plan, script: { round: scriptRound(scriptedFaults(History.from(ops))) } }, 3),
+    ).toBeUndefined();
   });
 
   it('is not valid if it had no turn', async () => {

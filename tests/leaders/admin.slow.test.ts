@@ -5,6 +5,7 @@ import { planContext } from '../../runner/run/judge/check-context.js';
 import { recordRun } from '../../runner/run/record/record.js';
 import { faultsOf as scriptedFaults } from '../../runner/run/record/script.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
+import { scriptRound } from '../../runner/store/script.js';
 import { ADMIN_CALL_MS } from '../../nemeses/admin/index.js';
 import { adminWords, recordedCalls } from '../../src/history/admin.js';
 import { phaseStart } from '../../src/history/notes.js';
@@ -82,7 +83,8 @@ it('starts no call while one that has outlasted its limit is still running', asy
 
 it('replays the calls with the same random choices', async () => {
   const first = await record(mixed, ['none']);
-  const again = await record(mixed, ['none'], { script: { faults: scriptedFaults(History.from(first.ops)).slice(1) } });
+  const round = scriptRound(scriptedFaults(History.from(first.ops)).slice(1));
+  const again = await record(mixed, ['none'], { script: { round } });
   const words = ({ calls }: typeof first) => calls.map(({ invoke, completion = invoke }) => adminWords(completion));
   expect(words(first).length).toBeGreaterThan(4);
   expect(words(again)).toEqual(words(first).slice(1));

@@ -15,7 +15,7 @@ const never = new AbortController().signal;
  */
 const GOLDEN: Readonly<Record<number, string>> = {
   12: 'a85aeee119c795cfefd0d69f8ba85a3e',
-  20: 'a6b454b15f88e0ae8c8193ef95978b14',
+  20: '07b5738c36d065e8dc277ce71b647e75',
   26: '283272131e08b3373403acccb14df07d',
 };
 

@@ -1,6 +1,7 @@
 import type { Key } from '../../../src/history/op.js';
 import type { Random } from '../../../src/random/random.js';
 import { clusters } from '../../../runner/registry/built-ins.js';
+import { retimed, scriptedSteps, scriptRound } from '../../../runner/store/script.js';
 import { ddmin } from './ddmin.js';
 import {
   fitted,
@@ -90,9 +91,9 @@ const lateThings: Pass = {
     let kept = plan;
     for (const part of [0.5, 0.75, 0.9]) {
       const end = kept.timeMs * part;
-      const early = (kept.script.faults ?? [])
-        .filter(({ atMs }) => atMs < end)
-        .map((fault) => ({ ...fault, untilMs: Math.min(fault.untilMs, end) }));
+      const early = scriptedSteps(kept)
+        .filter(({ from }) => from.atMs < end)
+        .map((step) => retimed(step, (ms) => Math.min(ms, end)));
       const candidate = keepingOps(withFaults(kept, early), ({ phase, op }) => phase !== 'load' || op.atMs < end);
       if ((await tools.trials.first([candidate])) === 0) kept = candidate;
     }
@@ -105,9 +106,7 @@ const faults: Pass = {
   shrink: async (plan, { trials }) =>
     withFaults(
       plan,
-      await ddmin(plan.script.faults ?? [], (candidates) =>
-        trials.first(candidates.map((each) => withFaults(plan, each))),
-      ),
+      await ddmin(scriptedSteps(plan), (candidates) => trials.first(candidates.map((each) => withFaults(plan, each)))),
     ),
 };
 
@@ -216,12 +215,11 @@ const lengths: Pass = {
   name: 'length of faults',
   shrink: async (plan, { trials }) => {
     let kept = plan;
-    for (let i = 0; i < (kept.script.faults ?? []).length; i++) {
+    for (const [i, step] of scriptedSteps(plan).entries()) {
+      const fromMs = step.from.atMs;
       for (const part of [0.2, 0.5]) {
-        const shortened = (kept.script.faults ?? []).map((fault, at) =>
-          at === i ? { ...fault, untilMs: fault.atMs + part * (fault.untilMs - fault.atMs) } : fault,
-        );
-        const shorter = fitted(withScript(kept, { faults: shortened }));
+        const shortened = retimed(step, (ms) => fromMs + part * (ms - fromMs));
+        const shorter = fitted(withScript(kept, { round: scriptRound(scriptedSteps(kept).with(i, shortened)) }));
         if ((await trials.first([shorter])) !== 0) continue;
         kept = shorter;
         break;

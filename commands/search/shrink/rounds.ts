@@ -21,11 +21,6 @@ interface Times {
 
 export type TimedRound = Round & Times;
 
-/** Whether the rounds of a plan determine its faults. */
-export function playsRounds({ rounds, script }: StoredPlan): boolean {
-  return rounds !== undefined && script?.faults === undefined;
-}
-
 /**
  * Drops rounds, then steps. Unlike timed faults, those that remain still hit whichever node leads by then. Returns
  * undefined if nothing can be dropped. With `aloneFirst`, it begins by trying each round on its own.

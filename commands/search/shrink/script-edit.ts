@@ -1,7 +1,8 @@
 import { namesNodes } from '../../../src/history/node-groups.js';
 import { scopeIn } from '../../../src/history/scope.js';
 import { faultNote } from '../../../src/history/faults.js';
-import type { StoredPlan, StoredScript, StoredTimedFault, StoredTimedOp } from '../../../runner/store/schema.js';
+import type { StoredPlan, StoredScript, StoredTimedOp, TimedStep } from '../../../runner/store/schema.js';
+import { retimed, scriptedSteps, scriptRound } from '../../../runner/store/script.js';
 
 /** A scripted operation and its phase. */
 export interface PlacedOp {
@@ -37,11 +38,11 @@ export function keepingOps(plan: ScriptedPlan, keeps: (placed: PlacedOp) => bool
 }
 
 /** Replaces the plan's faults, and drops nemeses that have none left. */
-export function withFaults(plan: ScriptedPlan, faults: readonly StoredTimedFault[]): ScriptedPlan {
+export function withFaults(plan: ScriptedPlan, steps: readonly TimedStep[]): ScriptedPlan {
   return fitted({
     ...plan,
-    nemeses: plan.nemeses.filter((name) => faults.some(({ nemesis }) => nemesis === name)),
-    script: { ...plan.script, faults: [...faults] },
+    nemeses: plan.nemeses.filter((name) => steps.some(({ fault }) => fault === name)),
+    script: { ...plan.script, round: scriptRound(steps) },
   });
 }
 
@@ -50,26 +51,27 @@ const TAIL_MS = 100;
 
 /** Fits the length of the load phase to its last scheduled event. */
 export function fitted(plan: ScriptedPlan): ScriptedPlan {
-  const { load = [], faults = [] } = plan.script;
+  const { load = [] } = plan.script;
   const last = Math.max(
     0,
     ...load.map(({ atMs, pauseMs = 0 }) => atMs + pauseMs),
-    ...faults.map(({ untilMs }) => untilMs),
+    ...scriptedSteps(plan).map(({ to }) => to.atMs),
   );
   return { ...plan, timeMs: Math.ceil(last) + TAIL_MS };
 }
 
 /** Shortens every idle gap to at most `gapMs` milliseconds. */
 export function squeezed(plan: ScriptedPlan, gapMs: number): ScriptedPlan {
-  const { load = [], faults = [], final = [], core = null } = plan.script;
+  const { load = [], final = [], core = null } = plan.script;
+  const steps = scriptedSteps(plan);
   const timesOf = (ops: readonly StoredTimedOp[]): number[] => ops.map(({ atMs }) => atMs);
   const moved = (ops: readonly StoredTimedOp[], map = compressor(timesOf(ops), gapMs)): StoredTimedOp[] =>
     ops.map((op) => ({ ...op, atMs: map(op.atMs) }));
-  const inLoad = compressor([...timesOf(load), ...faults.flatMap(({ atMs, untilMs }) => [atMs, untilMs])], gapMs);
+  const inLoad = compressor([...timesOf(load), ...steps.flatMap(({ from, to }) => [from.atMs, to.atMs])], gapMs);
   return fitted(
     withScript(plan, {
       load: moved(load, inLoad),
-      faults: faults.map((fault) => ({ ...fault, atMs: inLoad(fault.atMs), untilMs: inLoad(fault.untilMs) })),
+      round: scriptRound(steps.map((step) => retimed(step, inLoad))),
       final: moved(final),
       core: core && { ...core, ops: moved(core.ops) },
     }),
@@ -101,7 +103,7 @@ export function onFewerNodes(plan: ScriptedPlan, nodes: number): ScriptedPlan | 
   // A fault with named targets must keep its nodes and their names.
   const hasNames = (value: unknown): boolean =>
     namesNodes(faultNote(value)?.kind ?? '') || scopeIn(value) !== undefined;
-  const isNamed = plan.script.faults?.some(({ value }) => hasNames(value)) === true;
+  const isNamed = scriptedSteps(plan).some(({ value }) => hasNames(value));
   if (isNamed || used.length > nodes || plan.nodes <= nodes) return undefined;
   const all = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`);
   const kept = [...used, ...all.filter((name) => !used.includes(name))].slice(0, nodes).sort();
@@ -115,13 +117,13 @@ export function onFewerNodes(plan: ScriptedPlan, nodes: number): ScriptedPlan | 
     plan,
     placedOps(plan).map(({ phase, op }) => ({ phase, op: { ...op, thread: thread(op.thread) } })),
   );
-  const { faults = [], core = null } = moved.script;
+  const { core = null } = moved.script;
   const ailments = Object.entries(core?.ailments ?? {}).flatMap(([name, ailment]) =>
     names.has(name) ? [[names.get(name) as string, ailment] as const] : [],
   );
   const quorum = core?.core.flatMap((name) => names.get(name) ?? []) ?? [];
   const parts = {
-    faults: faults.map((fault) => ({ ...fault, value: renamed(fault.value, names) })),
+    round: scriptRound(scriptedSteps(plan).map((step) => ({ ...step, value: renamed(step.value, names) }))),
     core: core && { ...core, core: quorum, ailments: Object.fromEntries(ailments) },
   };
   return withScript({ ...moved, nodes, concurrency: perNode * nodes }, parts);

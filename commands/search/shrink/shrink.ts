@@ -6,10 +6,11 @@ import { runInMemory } from '../../../runner/run/run.js';
 import type { Target } from '../../../runner/run/target.js';
 import { defined } from '../../../runner/shared/defined.js';
 import type { StoredPlan, StoredScript } from '../../../runner/store/schema.js';
+import { playsSequences, scriptedSteps, scriptRound } from '../../../runner/store/script.js';
 import type { Pool } from '../pool.js';
 import { failureOf, type Failure } from '../summary.js';
 import { FIRST_PASSES, LATER_PASSES, reseeded, type Pass, type ShrinkTools } from './passes.js';
-import { fewerRounds, playsRounds } from './rounds.js';
+import { fewerRounds } from './rounds.js';
 import { fitted, placedOps, type ScriptedPlan } from './script-edit.js';
 import { failsLike, Trials, type TrialOptions } from './trials.js';
 
@@ -22,7 +23,7 @@ export interface PlanSize {
 
 export function sizeOf(plan: ScriptedPlan): PlanSize {
   const sick = Object.keys(plan.script.core?.ailments ?? {}).length > 0 ? 1 : 0;
-  return { operations: placedOps(plan).length, faults: (plan.script.faults ?? []).length + sick, nodes: plan.nodes };
+  return { operations: placedOps(plan).length, faults: scriptedSteps(plan).length + sick, nodes: plan.nodes };
 }
 
 export interface ShrinkOptions extends ShrinkTools {
@@ -92,7 +93,7 @@ export async function shrinkRun(task: ShrinkTask, pool: Pool): Promise<Shrunk | 
     return { plan: smaller, before, after: sizeOf(smaller), trials: trials.count };
   };
   const whole = await failingScript(task);
-  const shorter = playsRounds(plan) ? await withFewerRounds(task, trials) : undefined;
+  const shorter = playsSequences(plan) ? await withFewerRounds(task, trials) : undefined;
   if (shorter === undefined) return whole && reduce(whole, failure);
   const scripted = await failingScript(shorter);
   if (scripted !== undefined) return reduce(scripted, shorter.failure);
@@ -121,7 +122,7 @@ function scriptedPlan(plan: StoredPlan, ops: readonly Op[]): ScriptedPlan {
   const script: StoredScript =
     plan.script?.load === undefined
       ? scriptOf(plan, ops)
-      : { load: [], faults: [], final: [], core: null, ...plan.script };
+      : { load: [], round: scriptRound([]), final: [], core: null, ...plan.script };
   const copy: StoredPlan = { ...plan, core: false, command: '' };
   delete copy.paces;
   delete copy.failFast;

@@ -57,7 +57,7 @@ export function optionalNemeses(plan: Plan, history: AnalyzedHistory): readonly 
   if (namesNemeses === true) return [];
   // A single node gets abandoned writes unasked, and its client may be impossible to interrupt.
   if (plan.nodes === 1 && nemeses.length > 1) return nemeses.filter((name) => nemesisTraits[name]?.hitsClients);
-  if (rounds === undefined || script?.faults !== undefined) return [];
+  if (rounds === undefined || script?.round !== undefined) return [];
   // A schedule of nothing but races has tested nothing unless one was steered.
   if (plan.schedule !== undefined && rounds.every((round) => round.sequence === 'probe' || steers(round))) return [];
   const last = history.faults.findLast((fault) => fault.effect?.observed === true && !abandonsWrites(fault));

@@ -15,6 +15,8 @@ export class Activity {
   needsWideLoad = false;
   /** Set while such a fault begins. */
   needsSpareClients = false;
+  /** Set during an administrative call. */
+  isAdministering = false;
   /** The nemeses whose fault has started and is not known to be healed. */
   readonly #inForce = new Set<string>();
   /** The nemeses that are starting or stopping a fault. */
@@ -35,7 +37,7 @@ export class Activity {
       return;
     }
     if (typeof op.process !== 'string' || !op.process.startsWith(NEMESIS)) return;
-    if (isAdminEvent(op)) return;
+    if (isAdminEvent(op)) return void (this.isAdministering = op.type === 'invoke');
     const name = op.process.slice(NEMESIS.length);
     const isWidening = this.widening.includes(name);
     if (isWidening) this.needsSpareClients = op.type === 'invoke' && op.f === 'start';
@@ -66,11 +68,6 @@ export class Activity {
   takeAwaitedReads(): boolean {
     const [only = '', ...others] = this.#inForce;
     return others.length === 0 && this.#busy.size === 0 && this.#awaitingReads.delete(only);
-  }
-
-  /** Whether a fault that has begun since then still awaits reads. */
-  awaitsReadsSince(timeNs: number): boolean {
-    return [...this.#awaitingReads].some((nemesis) => this.hasStartedSince(nemesis, timeNs));
   }
 
   /** Whether a nemesis is starting or stopping a fault. */

@@ -59,7 +59,7 @@ export class Audits {
     const { plan, parts, run, activity, isViolated } = this.recording;
     if (this.#round > LAST_ROUND || !activity.isQuiet) return false;
     // It would delay the faults of a script.
-    if (plan.script?.faults !== undefined) return false;
+    if (plan.script?.round !== undefined) return false;
     const suspects = parts.nemeses.filter(mayLoseData);
     if (!suspects.some(({ name }) => activity.hasStartedSince(name, this.#lastNs))) return false;
     // The load goes on only for the finding that a suite expects, which may be a loss.

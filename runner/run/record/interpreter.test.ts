@@ -8,7 +8,6 @@ import {
   concat,
   delay,
   limit,
-  onNemesis,
   phases,
   repeat,
   sleep,
@@ -167,39 +166,12 @@ describe('operations', () => {
   });
 });
 
-describe('nemeses', () => {
-  it('complete as info with their result, and an exception is recorded without ending the run', async () => {
-    const nemeses = new Map([
-      [
-        'kill',
-        async ({ f, value }: { f: string; value: unknown }) => {
-          if (f === 'stop') throw new FaultlineError('no-node', 'gone');
-          return { kind: value, targets: ['n1'] };
-        },
-      ],
-    ]);
-    const { ops, stats } = await run({
-      generator: any(onNemesis('kill', phases({ f: 'start', value: 'one' }, { f: 'stop', value: 'one' })), reads(5)),
-      nemeses,
-    });
-    const faults = ops.filter((op) => op.process === 'nemesis/kill');
-    expect(faults.map((op) => [op.type, op.f, op.value, op.error?.code])).toEqual([
-      ['invoke', 'start', 'one', undefined],
-      ['info', 'start', { kind: 'one', targets: ['n1'] }, undefined],
-      ['invoke', 'stop', 'one', undefined],
-      ['info', 'stop', 'one', 'no-node'],
-    ]);
-    expect(stats).toMatchObject({ ok: 5, faults: 2, faultErrors: 1 });
-  });
-});
-
 describe('the interpreter', () => {
   it('stops immediately on abort and records open operations as info', async () => {
     const controller = new AbortController();
     const signals: AbortSignal[] = [];
     const running = run({
-      generator: any(reads(100), onNemesis('n', { f: 'start', value: 1 })),
-      nemeses: new Map([['n', () => never]]),
+      generator: reads(100),
       signal: controller.signal,
       invoke: (_call, signal) => (signals.push(signal), signals.length === 3 && controller.abort(), never),
     });

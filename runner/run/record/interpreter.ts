@@ -1,7 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { FaultlineError } from '../../../src/errors.js';
 import { Schedule } from '../../../src/generator/schedule.js';
-import { isClientThread, nemesisThread } from '../../../src/generator/route.js';
 import type { Source } from '../../../src/generator/source.js';
 import type { AssignedDraft } from '../../../src/generator/ask.js';
 import type { ThreadId } from '../../../src/generator/types.js';
@@ -13,8 +12,7 @@ import type { Call, Client } from '../../../src/plugin/client.js';
 import { Alarm } from './deadlines.js';
 import type { Unrecorded } from './recorder.js';
 import { ClientWorker } from './worker-client.js';
-import { NemesisWorker, type NemesisInvoke } from './worker-nemesis.js';
-import { closeWithin, type Completion, type Worker, type WorkerHost } from './worker.js';
+import { closeWithin, type Completion, type WorkerHost } from './worker.js';
 
 export interface InterpreterOptions {
   readonly generator: Source;
@@ -22,8 +20,6 @@ export interface InterpreterOptions {
   readonly threads: number;
   /** The initial process of each thread, as returned by the previous call to `interpret`. */
   readonly processes?: readonly number[];
-  /** The nemeses by name. Each runs as the thread `nemesis/<name>`. */
-  readonly nemeses?: ReadonlyMap<string, NemesisInvoke>;
   /** Opens a client for a process. If it rejects, the waiting operation fails with the code `open-failed`. */
   readonly openClient: (
     client: { readonly thread: number; readonly process: number },
@@ -48,8 +44,6 @@ export interface InterpreterOptions {
   readonly callTimeoutMs: number;
   /** Returns what a call that begins now gets in addition. */
   readonly extraCallMs?: () => number;
-  /** Defaults to 60 s. */
-  readonly nemesisTimeoutMs?: number;
   /** How long a client may take to close. Defaults to 2 s. */
   readonly closeTimeoutMs?: number;
   /** Ends the run: open operations are recorded as `info` with code `interrupted`. */
@@ -62,9 +56,9 @@ const INTERRUPTED_CLOSE_MS = 250;
 export const INTERRUPTED = { code: 'interrupted', message: 'the run ended while this operation was in progress' };
 
 /**
- * Performs a generator's operations. Each client thread and nemesis is a worker that runs one operation at a time. An
- * invocation is recorded just before the call and a completion directly in its callback, so intervals are as tight as
- * possible and events are in real-time order.
+ * Performs a generator's operations. Each client thread is a worker that runs one operation at a time. An invocation is
+ * recorded just before the call and a completion directly in its callback, so intervals are as tight as possible and
+ * events are in real-time order.
  *
  * Every call has a deadline. A client that ignores its signal is abandoned half a second later. An `info` outcome
  * retires the process, because the operation may still take effect at any time.
@@ -81,7 +75,7 @@ class Interpreter implements WorkerHost {
   readonly clock: Clock;
   readonly #options: InterpreterOptions;
   readonly #schedule: Schedule;
-  readonly #workers = new Map<ThreadId, Worker>();
+  readonly #workers = new Map<ThreadId, ClientWorker>();
   readonly #nodes: readonly (string | undefined)[];
   readonly #alarm: Alarm;
   readonly #closing = new Set<Promise<void>>();
@@ -95,14 +89,11 @@ class Interpreter implements WorkerHost {
 
   constructor(options: InterpreterOptions) {
     const { clock, threads, nodeOf } = options;
-    const nemeses = options.nemeses ?? new Map<string, NemesisInvoke>();
     this.#options = options;
     this.clock = clock;
-    this.#schedule = new Schedule({ ...options, nemeses: [...nemeses.keys()] });
+    this.#schedule = new Schedule(options);
     this.#nodes = Array.from({ length: threads }, (_, thread) => nodeOf?.(thread));
     for (let thread = 0; thread < threads; thread++) this.#workers.set(thread, this.#clientWorker(thread));
-    for (const [name, invoke] of nemeses)
-      this.#workers.set(nemesisThread(name), new NemesisWorker(invoke, options.nemesisTimeoutMs ?? 60_000, this));
     this.#alarm = new Alarm(clock, () => this.#resume());
     this.#turnNs = clock.now();
     // Every paused worker listens to this signal. A high listener count is therefore not a leak.
@@ -138,7 +129,7 @@ class Interpreter implements WorkerHost {
 
   released(op: AssignedDraft, retired: boolean): void {
     this.#schedule.release(op.thread, retired);
-    if (isClientThread(op.thread)) this.#awaitOtherAnswers();
+    this.#awaitOtherAnswers();
     this.#pump();
   }
 
@@ -219,7 +210,7 @@ class Interpreter implements WorkerHost {
   /** They would delay whatever follows the generator by seconds. */
   #interruptLongReaders(): void {
     for (const worker of this.#workers.values())
-      if (worker.hasLongReader === true) worker.stop(new FaultlineError(INTERRUPTED.code, 'the load has ended'));
+      if (worker.hasLongReader) worker.stop(new FaultlineError(INTERRUPTED.code, 'the load has ended'));
   }
 
   #pauseFor(promise: Promise<void>): false {
@@ -244,7 +235,7 @@ class Interpreter implements WorkerHost {
       const node = answeredBy ?? (isRouted && type !== 'invoke' ? undefined : home);
       if (node !== undefined) event.node = node;
       if (isRouted) event.routed = true;
-      const declared = typeof process === 'number' ? this.#options.operations : undefined;
+      const declared = this.#options.operations;
       if (declared?.[op.f]?.readOnly !== undefined && changesData(op, declared) !== changesData(event))
         event.readOnly = changesData(event);
       if (op.pauseMs !== undefined) event.pauseMs = op.pauseMs;
@@ -271,21 +262,20 @@ class Interpreter implements WorkerHost {
     for (const worker of this.#workers.values()) worker.stop(reason);
   }
 
-  /** Polls all deadlines. Each is noticed within a twentieth of the shortest timeout, clamped to 1 to 25 ms. */
+  /** Polls all deadlines. Each is noticed within a twentieth of the timeout, clamped to 1 to 25 ms. */
   async #watchDeadlines(): Promise<void> {
-    const { callTimeoutMs, nemesisTimeoutMs = callTimeoutMs } = this.#options;
-    const shortestMs = Math.min(callTimeoutMs, nemesisTimeoutMs);
-    const leastMs = Math.min(25, Math.max(1, shortestMs / 20));
+    const { callTimeoutMs } = this.#options;
+    const leastMs = Math.min(25, Math.max(1, callTimeoutMs / 20));
     while (!this.ended.aborted) {
       await this.clock
-        .sleep(Math.max(leastMs, Math.min(shortestMs, this.#nextDeadlineMs())), this.ended)
+        .sleep(Math.max(leastMs, Math.min(callTimeoutMs, this.#nextDeadlineMs())), this.ended)
         .catch(() => undefined);
       const now = this.clock.now();
       for (const worker of this.#workers.values()) if (!this.ended.aborted) worker.tick(now);
     }
   }
 
-  /** Returns the milliseconds until the earliest deadline. Future calls cannot expire before the shortest timeout. */
+  /** Returns the milliseconds until the earliest deadline. Future calls cannot expire before the timeout. */
   #nextDeadlineMs(): number {
     let dueNs = Infinity;
     for (const worker of this.#workers.values()) dueNs = Math.min(dueNs, worker.dueNs);

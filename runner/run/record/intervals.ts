@@ -1,3 +1,4 @@
+import type { NemesisCall } from '../../../src/plugin/nemesis.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { heeding } from '../../../src/time/within.js';
 import { Audits } from './audits.js';
@@ -31,9 +32,9 @@ export class Intervals implements AsyncDisposable {
     this.#startNs = run.clock.now() - recording.firstPassMs * NS_PER_MS;
     this.#interim = parts.interim && new InterimCheck(recording, parts.interim);
     // A script has its own times.
-    this.#calmMs = plan.script?.faults === undefined ? plan.calmMs : undefined;
+    this.#calmMs = plan.script?.round === undefined ? plan.calmMs : undefined;
     load.holdsFaults = this.#calmMs !== undefined;
-    const needsAudits = this.#calmMs !== undefined || plan.script?.faults !== undefined;
+    const needsAudits = this.#calmMs !== undefined || plan.script?.round !== undefined;
     if (needsAudits && this.#interim !== undefined && parts.mayAudit === true)
       this.#audits = new Audits(recording, load, this.#interim);
   }
@@ -50,24 +51,14 @@ export class Intervals implements AsyncDisposable {
     this.load.holdsFaults = false;
   }
 
-  /** Makes an audit if one is due. `leftMs` is the time until the load ends. */
-  async auditIfDue(leftMs: number): Promise<void> {
-    await this.#audits?.ifDue(leftMs);
+  /** Whether a timed round must postpone this call, because of the calm or an audit. */
+  holds(f: NemesisCall['f']): boolean {
+    return f === 'start' ? this.load.holdsFaults : this.load.holdsHealing;
   }
 
-  /** Without rounds, an audit takes a moment in which no nemesis happens to act. Resolves when the load has ended. */
-  async betweenIndependentFaults(): Promise<void> {
-    const { plan, run, loadOver } = this.recording;
-    const over = AbortSignal.any([loadOver, this.load.ended]);
-    try {
-      await this.calm(over);
-      while (this.#audits !== undefined) {
-        await run.clock.sleep(POLL_MS, over);
-        await this.#audits.ifDue(plan.timeMs - this.#elapsedMs);
-      }
-    } catch (error) {
-      if (error !== over.reason) throw error;
-    }
+  /** Makes an audit if one is due and none is in progress. `leftMs` is the time until the load ends. */
+  async auditIfDue(leftMs: number): Promise<void> {
+    if (!this.load.holdsFaults) await this.#audits?.ifDue(leftMs);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,38 +1,31 @@
 import { widened, withBusy } from '../../../src/generator/context.js';
-import { any, clients, onNemesis, timeLimit, type Generator } from '../../../src/generator/index.js';
+import { any, clients, type Generator } from '../../../src/generator/index.js';
 import { staggerWithBurst, type BurstRate } from '../../../src/generator/pace.js';
 import type { ThreadId } from '../../../src/generator/types.js';
 import { DIRTY_READS, VIOLATED } from '../../../src/history/notes.js';
 import { knownGroups } from '../../../src/plugin/known-groups.js';
-import type { RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { budgetLeftMs } from '../../store/budget.js';
 import type { Plan } from '../../store/schema.js';
-import { isOpenEnded } from '../../store/timing.js';
-import { giveNotice, whenLoadIsReady } from './fault-notices.js';
-import { inTurn, stopsPrograms, withBreathers } from './fault-spacing.js';
+import { playsSequences } from '../../store/script.js';
 import { playFirstPass } from './first-pass.js';
-import { endingWhen, gated } from './gates.js';
+import { gated } from './gates.js';
 import { Intervals } from './intervals.js';
 import { playOpening } from './load-opening.js';
 import { Load } from './load.js';
-import { mayOweFaults, untilPaid } from './owed-faults.js';
 import type { RunParts } from './provision.js';
 import type { Recording } from './recording.js';
 import { regularRun } from './regular-clients.js';
 import { supervised } from './restart-exited.js';
 import { Bursts } from './rounds/bursts.js';
 import { Conductor } from './rounds/conductor.js';
-import { timedFaults, timedOps } from './script.js';
+import { timedOps } from './script.js';
 import { ThreadWatch } from './thread-watch.js';
 
 const KEYS_PER_SHARD = 2;
 const CLIENTS_PER_KEY = 3;
-/** A slow system may get this many times the usual length of a load. */
-const MAX_STRETCH = 3;
 
-/** Runs the clients while the nemeses inject faults. A script in the plan overrides the choices of both. */
+/** Runs the clients while the conductor plays the faults. A script in the plan overrides the choices of both. */
 export async function loadPhase(recording: Recording): Promise<void> {
   const { plan, parts, run } = recording;
   await prepareFirstFaults(recording);
@@ -44,16 +37,6 @@ export async function loadPhase(recording: Recording): Promise<void> {
   const rest = isTrial ? await playOpening(recording, workOf(plan, parts, runOfLoad(recording))) : undefined;
   const startNs = run.clock.now();
   const load = new Load(recording);
-  const rounds = plan.script?.faults === undefined ? plan.rounds : undefined;
-  const conducted = rounds === undefined ? [] : parts.nemeses.filter((nemesis) => nemesis.drawFault !== undefined);
-  const independent = [...recording.nemeses].filter(([name]) => !conducted.some((nemesis) => nemesis.name === name));
-  const ownFaults = (name: string, nemesis: RunningNemesis): Generator =>
-    load.holdable(spaced(recording, name, faultSchedule(name, nemesis, run), startNs));
-  const faults = independent.map(([name, nemesis]) =>
-    plan.script?.faults === undefined
-      ? whenLoadIsReady(name, ownFaults(name, nemesis), recording)
-      : load.holdable(timedFaults(name, plan.script.faults, startNs)),
-  );
   const bursts = new Bursts({
     clock: run.clock,
     recorder: recording.recorder,
@@ -64,20 +47,12 @@ export async function loadPhase(recording: Recording): Promise<void> {
   const burstRate: BurstRate = (timeNs) => bursts.rate ?? openingRate(timeNs);
   const work =
     plan.script?.load === undefined ? unscripted(recording, burstRate, rest) : timedOps(plan.script.load, startNs);
-  const all = any(sparing(clients(widening(work, recording)), recording), ...faults);
-  const limited = rounds !== undefined && isOpenEnded(plan) ? all : withinLimits(all, recording, startNs);
   using _thread = watchThread(recording);
-  using _notices = giveNotice(recording, startNs);
   await using intervals = new Intervals(recording, load);
-  if (rounds === undefined) {
-    load.start(limited);
-    const finished = finish(intervals.betweenIndependentFaults(), recording, load);
-    await supervised(finished, recording);
-  } else {
-    const conductor = new Conductor(recording, intervals, bursts);
-    load.start(conductor.steer(limited));
-    await finish(conductor.conduct(), recording, load);
-  }
+  const conductor = new Conductor(recording, intervals, bursts);
+  // The random draws of a generator depend on those around it, so removing `any` would change the run of every seed.
+  load.start(conductor.steer(any(sparing(clients(widening(work, recording)), recording))));
+  await finish(conductor.conduct(load.ended), recording, load);
 }
 
 /** If the load misses its rate, these notes show whether faultline itself was the limit. */
@@ -98,31 +73,12 @@ function endForLackOfWork(recording: Recording): void {
   recording.endLoad();
 }
 
-/** A script has its own times, which a budget must not cut short. */
-function withinLimits(load: Generator, recording: Recording, startNs: number): Generator {
-  const { plan } = recording;
-  const timed = mayOweFaults(recording) ? untilPaid(load, recording, startNs) : withinTime(load, recording, startNs);
-  const hasBudget = plan.budget !== undefined && plan.script === undefined;
-  return hasBudget ? timeLimit(budgetLeftMs(plan, startNs), timed) : timed;
-}
-
-/** A short load would otherwise spend its time on this. Without rounds, there is no later chance. */
+/** A short load would otherwise spend its time on this. Timed rounds have no later chance. */
 async function prepareFirstFaults(recording: Recording): Promise<void> {
   const { plan, nemeses, loadOver } = recording;
-  const first = plan.rounds?.[0]?.steps.flatMap(({ fault }) => fault.split('/', 1)) ?? nemeses.keys();
+  const round = playsSequences(plan) ? plan.rounds?.[0] : undefined;
+  const first = round?.steps.flatMap(({ fault }) => fault.split('/', 1)) ?? nemeses.keys();
   await Promise.all([...new Set(first)].map((name) => recording.prepareNemesis(name, loadOver)));
-}
-
-/** Ends the load on time. One that has no --time and no faults goes on while its workload has tried little. */
-function withinTime(load: Generator, recording: Recording, startNs: number): Generator {
-  const { restOfPlan: plan, run } = recording;
-  const { workload } = recording.parts;
-  const mayStretch = workload.hasTriedLittle !== undefined && plan.mayRunLonger === true && plan.nemeses.length === 0;
-  if (!mayStretch) return timeLimit(plan.timeMs, load);
-  const usualEndNs = startNs + plan.timeMs * NS_PER_MS;
-  const hasTriedEnough = (timeNs: number): boolean => timeNs >= usualEndNs && workload.hasTriedLittle?.(run) === false;
-  const stretchMs = (MAX_STRETCH - 1) * recording.plan.timeMs;
-  return timeLimit(plan.timeMs + stretchMs, endingWhen(hasTriedEnough, load));
 }
 
 function runOfLoad(recording: Recording): Run {
@@ -169,11 +125,6 @@ async function finish(faults: Promise<void>, recording: Recording, load: Load): 
   }
 }
 
-/** The faults that the seed chooses for a nemesis. */
-export function faultSchedule(name: string, nemesis: RunningNemesis, run: Run): Generator {
-  return onNemesis(name, nemesis.generator(run.random.fork(`nemesis ${name}`)));
-}
-
 /** The operations of the workload, at the planned rate. */
 export function clientSchedule(
   plan: Plan,
@@ -202,14 +153,4 @@ function withKeysForShards(run: Run, { clientsPerGroup }: RunParts['workload']):
   const shards = knownGroups(run).length;
   if (keys === undefined || clientsPerGroup !== undefined || shards < 2) return run;
   return { ...run, keys: Math.max(keys, Math.min(KEYS_PER_SHARD * shards, Math.floor(concurrency / CLIENTS_PER_KEY))) };
-}
-
-/** Leaves time between faults, to see how the service copes with them. */
-function spaced({ restOfPlan, parts, run }: Recording, name: string, faults: Generator, startNs: number): Generator {
-  const { timeMs, livenessBoundMs: patienceMs } = restOfPlan;
-  const stopping = parts.nemeses.filter(stopsPrograms).map((nemesis) => nemesis.name);
-  const isSimulated = parts.provider.virtual !== undefined;
-  return run.cluster.nodes.length === 1 && stopping.includes(name)
-    ? inTurn(name, faults, { names: stopping, timeMs, patienceMs, startNs })
-    : withBreathers(faults, { patienceMs, startNs, isSimulated });
 }

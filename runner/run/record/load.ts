@@ -1,15 +1,13 @@
 import { DONE, pending } from '../../../src/generator/ask.js';
 import type { Generator, GeneratorContext, Next } from '../../../src/generator/index.js';
-import { NS_PER_MS } from '../../../src/time/clock.js';
-import { gated, postponing } from './gates.js';
+import { gated } from './gates.js';
 import type { Recording } from './recording.js';
 
-/** The stop of a fault that was slow to start may be due at once. Its audit gets this long to begin. */
-const AUDIT_GRACE_NS = 500 * NS_PER_MS;
+const POLL_MS = 50;
 
-/** The clients and the independent nemeses of a load phase. They can be paused, and a proven violation ends them. */
+/** The clients of a load phase. They can be paused, and a proven violation ends them. */
 export class Load {
-  /** While it is set, the generators of `holdable` start no faults. */
+  /** While it is set, timed rounds start no faults. */
   holdsFaults = false;
   /** While it is set, they stop none. */
   holdsHealing = false;
@@ -22,13 +20,6 @@ export class Load {
   #rest: Generator | undefined;
 
   constructor(private readonly recording: Recording) {}
-
-  holdable(faults: Generator): Generator {
-    if (this.recording.plan.calmMs === undefined) return faults;
-    const started = postponing(() => this.holdsFaults, faults);
-    const awaitsAudit = (timeNs: number): boolean => this.recording.activity.awaitsReadsSince(timeNs - AUDIT_GRACE_NS);
-    return postponing((timeNs) => this.holdsHealing || awaitsAudit(timeNs), started, 'stop');
-  }
 
   /** Performs the generator's operations in the background. An error halts the run, and `finished` throws it. */
   start(generator: Generator): void {
@@ -44,8 +35,10 @@ export class Load {
       });
   }
 
-  /** Waits for the operations in progress. Returns false if the load has ended instead. */
+  /** Waits for the operations and the administrative call in progress. Returns false if the load has ended instead. */
   async pause(): Promise<boolean> {
+    const { activity, run } = this.recording;
+    while (activity.isAdministering) await run.clock.sleep(POLL_MS);
     this.#isPausing = true;
     await this.#running;
     this.#isPausing = false;

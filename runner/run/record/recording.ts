@@ -22,13 +22,11 @@ import { started } from './deadlines.js';
 import { DisruptionWatch } from './disruption-watch.js';
 import { EventLog } from './event-log.js';
 import { interpret, INTERRUPTED, type InterpreterOptions } from './interpreter.js';
-import { aiming, atMoment } from './moments.js';
 import { Patience } from './patience.js';
 import type { RunParts, RunSinks } from './provision.js';
 import { Recorder } from './recorder.js';
 import { ShardNotes } from './shard-notes.js';
 import { StallWatch } from './stall-watch.js';
-import type { NemesisInvoke } from './worker-nemesis.js';
 import { thrownError } from './worker.js';
 
 /** Timeout for a nemesis call, in milliseconds. Extended if nodes start slowly. */
@@ -84,8 +82,6 @@ export class Recording {
   #phase: Phase | undefined;
   #stalls: StallWatch | undefined;
   #processes: readonly number[] | undefined;
-  /** The number of calls to each nemesis. */
-  readonly #calls = new Map<string, number>();
 
   constructor(
     readonly plan: Plan,
@@ -183,7 +179,8 @@ export class Recording {
   get #nemesisCallMs(): number {
     const { plan, run } = this;
     const joining = plan.nemeses.includes('members') ? plan.nodes : 0;
-    return CALL_MS + this.slowStartsMs + restoringMs(run, joining, plan.timeMs);
+    // An administrative call has its own timeout, which must expire first.
+    return CALL_MS + this.slowStartsMs + restoringMs(run, joining, plan.timeMs) + (plan.adminTimeoutMs ?? 0);
   }
 
   /** How long a client waits for an answer. */
@@ -266,13 +263,10 @@ export class Recording {
       generator,
       ...clientSettings(this.run, this.limits?.callMs ?? this.plan.callTimeoutMs),
       ...defined({ processes: this.#processes, ready }),
-      nemeses: new Map([...this.nemeses].map(([name, nemesis]) => [name, this.#invoker(name, nemesis)])),
       record: (event) => {
         this.#shardNotes.observe(event);
         return this.recorder.record(final === undefined ? event : { ...event, final });
       },
-      // An administrative call has its own timeout, which must expire first.
-      nemesisTimeoutMs: stretched(this.#nemesisCallMs + (this.plan.adminTimeoutMs ?? 0)),
       signal: this.halted,
     });
     this.run.cluster.lost?.throwIfAborted();
@@ -287,7 +281,7 @@ export class Recording {
     });
   }
 
-  /** Performs and records a call that no generator made. Returns its value, or undefined if it failed. */
+  /** Performs and records a call of a nemesis. Returns its value, or undefined if it failed. */
   async callNemesis(name: string, call: NemesisCall): Promise<unknown> {
     const nemesis = this.nemeses.get(name);
     if (nemesis === undefined) return undefined;
@@ -298,7 +292,7 @@ export class Recording {
     this.recorder.record({ ...event, type: 'invoke' });
     const outcome = await heeding(
       signal,
-      started(() => this.#invoker(name, nemesis)(call, signal)),
+      started(() => this.#invoke(name, nemesis, call, signal)),
     ).then(
       (value) => ({ value: value ?? null }),
       (error: unknown) => ({ error: over.aborted ? INTERRUPTED : thrownError(error, signal) }),
@@ -307,27 +301,14 @@ export class Recording {
     return 'value' in outcome ? outcome.value : undefined;
   }
 
-  /** Calls a nemesis. If the plan aims its faults, some calls first wait for a message: see `atMoment`. */
-  #invoker(name: string, nemesis: RunningNemesis): NemesisInvoke {
-    const { plan, parts, run } = this;
-    const share = plan.script?.faults === undefined ? (plan.paces?.[name]?.aimed ?? 0) : 0;
-    const aim = aiming(share, parts.nemeses.find((each) => each.name === name)?.needs ?? []);
-    const invoke: NemesisInvoke = ({ f, value }, signal) => {
-      const call: NemesisCall = { f: f === 'start' ? 'start' : 'stop', value };
-      if (share === 0) return nemesis.invoke(call, signal);
-      const number = this.#calls.get(name) ?? 0;
-      this.#calls.set(name, number + 1);
-      return atMoment(run, nemesis, call, aim, run.random.fork(`moment ${name} ${number}`), signal);
-    };
-    return (call, signal) => {
-      const result = invoke(call, signal);
-      if (call.f === 'stop')
-        result.then(
-          (end) => this.#keepIfLate(name, end),
-          () => undefined,
-        );
-      return result;
-    };
+  #invoke(name: string, nemesis: RunningNemesis, call: NemesisCall, signal: AbortSignal): Promise<unknown> {
+    const result = nemesis.invoke(call, signal);
+    if (call.f === 'stop')
+      result.then(
+        (end) => this.#keepIfLate(name, end),
+        () => undefined,
+      );
+    return result;
   }
 
   /** The interruption also ended the wait for evidence of healing. */

@@ -1,14 +1,14 @@
-import { any, concat, onNemesis, onThreads, op, synchronize, type Generator } from '../../../src/generator/index.js';
-import { ADMIN, isAdminValue, recordedCalls } from '../../../src/history/admin.js';
+import { any, concat, onThreads, op, synchronize, type Generator } from '../../../src/generator/index.js';
+import { ADMIN, recordedCalls } from '../../../src/history/admin.js';
 import { corePhaseOf, loadOriginNs, phaseStart } from '../../../src/history/notes.js';
 import { defined } from '../../shared/defined.js';
-import type { Plan, StoredScript, StoredTimedFault, StoredTimedOp } from '../../store/schema.js';
+import type { Plan, StoredScript, StoredTimedOp, TimedStep } from '../../store/schema.js';
+import { scriptRound, timedStep } from '../../store/script.js';
 import { nemesisOf, pairFaults } from '../../../src/history/faults.js';
 import { History } from '../../../src/history/history.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import type { Op, Operation } from '../../../src/history/op.js';
 import { scopeIn } from '../../../src/history/scope.js';
-import { momentOf, withFirst } from './moments.js';
 
 /** Schedules client operations on their threads, at times relative to `startNs` on the run's clock. */
 export function timedOps(ops: readonly StoredTimedOp[], startNs: number): Generator {
@@ -23,21 +23,6 @@ export function timedOps(ops: readonly StoredTimedOp[], startNs: number): Genera
       if (ofThread.at(-1)?.pauseMs !== undefined) drafts.push(synchronize(concat()));
       return onThreads((candidate) => candidate === thread, concat(...drafts));
     }),
-  );
-}
-
-/** Schedules the faults of one nemesis. A fault is delayed if the previous one has not ended. */
-export function timedFaults(nemesis: string, faults: readonly StoredTimedFault[], startNs: number): Generator {
-  const ofNemesis = faults.filter((fault) => fault.nemesis === nemesis).sort((a, b) => a.atMs - b.atMs);
-  const at = (ms: number): number => startNs + Math.round(ms * 1e6);
-  return onNemesis(
-    nemesis,
-    concat(
-      ...ofNemesis.flatMap(({ atMs, untilMs, value }) => [
-        op({ f: 'start', value, time: at(atMs) }),
-        ...(isAdminValue(value) ? [] : [op({ f: 'stop', value: null, time: at(untilMs) })]),
-      ]),
-    ),
   );
 }
 
@@ -61,7 +46,7 @@ export function scriptOf({ concurrency }: Pick<Plan, 'concurrency'>, ops: readon
   const plan = corePhaseOf(ops);
   return {
     load: [...between(load, heal)],
-    faults: [...faultsOf(history)],
+    round: scriptRound(faultsOf(history)),
     core:
       plan === undefined || core === undefined
         ? null
@@ -88,7 +73,7 @@ function timedOp(
  * Extracts each fault's start and requested end. A fault that the heal phase ended lasts to the end of the load. A
  * replay on real nodes repeats only these and the administrative calls, because clients are not reproducible there.
  */
-export function faultsOf({ notes, noteOperations, lastEvent }: History): readonly StoredTimedFault[] {
+export function faultsOf({ notes, noteOperations, lastEvent }: History): readonly TimedStep[] {
   const originNs = loadOriginNs(notes);
   if (originNs === undefined) return [];
   const { faults, failed } = pairFaults(noteOperations);
@@ -97,10 +82,7 @@ export function faultsOf({ notes, noteOperations, lastEvent }: History): readonl
     ...faults.map(({ nemesis, start, stop }) => ({
       nemesis,
       start,
-      endNs: Math.min(
-        end,
-        stop === undefined ? end : stop.invoke.time + (momentOf(stop.completion?.value)?.waitedMs ?? 0) * 1e6,
-      ),
+      endNs: Math.min(end, stop?.invoke.time ?? end),
     })),
     ...failed
       .filter(({ invoke }) => invoke.f === 'start')
@@ -115,18 +97,12 @@ export function faultsOf({ notes, noteOperations, lastEvent }: History): readonl
     start: { invoke, ...defined({ completion }) },
     endNs: completion?.time ?? end,
   }));
+  const msOf = (timeNs: number): number => (timeNs - originNs) / 1e6;
   return [...begun, ...calls]
-    .map(({ nemesis, start, endNs }) => {
-      const moment = momentOf(start.completion?.value);
-      const value = withChoices(start.invoke, start.completion);
-      return {
-        nemesis,
-        atMs: (start.invoke.time - originNs) / 1e6 + (moment?.waitedMs ?? 0),
-        untilMs: (endNs - originNs) / 1e6,
-        value: moment?.first === undefined ? value : withFirst(value, moment.first),
-      };
-    })
-    .sort((a, b) => a.atMs - b.atMs);
+    .map(({ nemesis, start: { invoke, completion }, endNs }) =>
+      timedStep(nemesis, withChoices(invoke, completion), msOf(invoke.time), msOf(endNs)),
+    )
+    .sort((a, b) => a.from.atMs - b.from.atMs);
 }
 
 /** A fault makes some choices when it begins, such as its group. It must keep them if other faults are removed. */

@@ -1,16 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { testClock } from '../../../clusters/sim/testing/clock.js';
-import {
-  any,
-  clients,
-  limit,
-  onNemesis,
-  phases,
-  repeat,
-  sleep,
-  timeLimit,
-  untilOk,
-} from '../../../src/generator/index.js';
+import { clients, limit, phases, repeat, sleep, timeLimit, untilOk } from '../../../src/generator/index.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Client, Outcome } from '../../../src/plugin/client.js';
 import { completions, never, ok, reads, run } from './testing/interpreted.js';
@@ -96,28 +86,6 @@ describe('deadlines', () => {
       [0, 'fail', null],
       [0, 'ok', false],
     ]);
-  });
-
-  it('also apply to nemeses', async () => {
-    const nemeses = new Map([
-      ['deaf', () => never],
-      [
-        'good',
-        (_call: unknown, signal: AbortSignal) =>
-          new Promise((_, reject) => signal.addEventListener('abort', () => reject(new Error('x')))),
-      ],
-    ]);
-    const { ops, stats } = await run({
-      generator: any(onNemesis('deaf', { f: 'start', value: 1 }), onNemesis('good', { f: 'start', value: 2 })),
-      nemeses,
-      clock: testClock(),
-      nemesisTimeoutMs: 20,
-    });
-    expect(completions(ops).map((op) => [op.process, op.type, op.value, op.error?.code])).toEqual([
-      ['nemesis/good', 'info', 2, 'timeout'],
-      ['nemesis/deaf', 'info', 1, 'timeout'],
-    ]);
-    expect(stats).toMatchObject({ faults: 2, faultErrors: 2, operations: 0 });
   });
 });
 

@@ -3,7 +3,7 @@ import type { AssignedDraft } from '../../../src/generator/ask.js';
 import { withBigints } from '../../../src/history/data.js';
 import type { ProcessId } from '../../../src/history/op.js';
 import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
-import { type Completion, type Worker, type WorkerHost, checkedOutcome, thrownError } from './worker.js';
+import { type Completion, type WorkerHost, checkedOutcome, thrownError } from './worker.js';
 import { Deadline, SignalSource, started } from './deadlines.js';
 
 export interface ClientWorkerOptions {
@@ -36,7 +36,7 @@ interface Task {
 }
 
 /** Performs the operations of one thread. Its client is opened on demand and closed after an `info` outcome. */
-export class ClientWorker implements Worker {
+export class ClientWorker {
   readonly #options: ClientWorkerOptions;
   readonly #host: WorkerHost;
   readonly #signals = new SignalSource();
@@ -52,12 +52,14 @@ export class ClientWorker implements Worker {
     this.#host = host;
   }
 
+  /** Starts an operation. The worker reports its invocation and completion to the host, then releases the thread. */
   start(op: AssignedDraft, process: ProcessId): void {
     if (op.connection === 'new') this.#drop();
     if (this.#client === undefined) this.#open(op, process);
     else this.#invoke(this.#client, op, process);
   }
 
+  /** The earliest deadline in nanoseconds on the host's clock, or Infinity if there is none. */
   get dueNs(): number {
     return Math.min(this.#call?.deadline.dueNs ?? Infinity, this.#opening?.deadline.dueNs ?? Infinity);
   }
@@ -66,6 +68,7 @@ export class ClientWorker implements Worker {
     return this.#call?.op.pauseMs !== undefined;
   }
 
+  /** Enforces the deadlines. `nowNs` is on the host's clock. */
   tick(nowNs: number): void {
     const { callTimeoutMs } = this.#options;
     if (this.#call?.deadline.abandoned(nowNs) === true) {
@@ -76,6 +79,7 @@ export class ClientWorker implements Worker {
       void this.#openFailed(this.#opening, `no client within ${callTimeoutMs} ms`);
   }
 
+  /** Immediately records any open operation as `info` with the reason's code. The worker is not used again. */
   stop(reason: FaultlineError): void {
     this.#stopped = true;
     this.#opening?.deadline.abort(reason);
@@ -92,6 +96,7 @@ export class ClientWorker implements Worker {
     this.#host.released(call.op, true);
   }
 
+  /** Releases the worker's resources. Never rejects. */
   async close(): Promise<void> {
     const client = this.#client;
     this.#client = undefined;

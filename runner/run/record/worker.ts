@@ -6,22 +6,6 @@ import type { Clock } from '../../../src/time/clock.js';
 import type { Outcome } from '../../../src/plugin/client.js';
 import { isRecord } from '../../../src/history/is-record.js';
 
-/** Performs one operation at a time for one thread. */
-export interface Worker {
-  /** Starts an operation. The worker reports its invocation and completion to the host, then releases the thread. */
-  start(op: AssignedDraft, process: ProcessId): void;
-  /** The earliest deadline in nanoseconds on the host's clock, or Infinity if there is none. */
-  readonly dueNs: number;
-  /** Whether its open operation is a long reader. */
-  readonly hasLongReader?: boolean;
-  /** Enforces the deadlines. `nowNs` is on the host's clock. */
-  tick(nowNs: number): void;
-  /** Immediately records any open operation as `info` with the reason's code. The worker is not used again. */
-  stop(reason: FaultlineError): void;
-  /** Releases the worker's resources. Never rejects. */
-  close(): Promise<void>;
-}
-
 /** The workers' view of the interpreter. All changes to the history, generator and threads go through it. */
 export interface WorkerHost {
   readonly clock: Clock;

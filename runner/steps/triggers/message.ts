@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import type { Capability } from '../../../src/control/capability.js';
 import { defineTrigger } from './trigger.js';
 
@@ -18,12 +19,16 @@ const UNAIMED = 0.4;
  * messages, and storage bugs between two disk calls.
  */
 export const message = defineTrigger({
-  fields: {},
+  fields: {
+    /** Messages count only after this many milliseconds. */
+    afterMs: z.number().min(0).optional(),
+  },
   words: () => 'a certain message passes',
   usualWait: 0.1,
   needs: { words: 'see single messages', isMet: ({ cluster }) => cluster.moment !== undefined },
   isFleeting: true,
-  async wait(_, { run, timer, random, nemesis }) {
+  async wait({ afterMs }, { run, timer, random, nemesis }) {
+    if (afterMs !== undefined) await run.clock.sleep(afterMs, timer.signal);
     const onDisk = ON_DISK.find(([capability]) => nemesis?.needs.includes(capability))?.[1] ?? 0;
     const wanted = { random: random.fork('which'), patienceMs: PATIENCE_MS, onDisk };
     const event = await run.cluster.moment?.(wanted, timer.signal);

@@ -3,6 +3,7 @@ import { History } from '../../../../src/history/history.js';
 import { planRun, runInMemory } from '../../../../tests/support/implied-target.js';
 import type { Round } from '../../../../runner/store/rounds.js';
 import type { StoredResults } from '../../../../runner/store/schema.js';
+import { scriptRound, timedStep } from '../../../../runner/store/script.js';
 import { endingAt, firstProof, headlineName, shows } from './finding.js';
 import { scheduleOf } from './schedule.js';
 
@@ -35,10 +36,10 @@ it('keeps the whole load when it drops every fault', () => {
 });
 
 it('moves a timed fault to where the first one began', () => {
-  const fault = (nemesis: string, atMs: number) => ({ nemesis, atMs, untilMs: atMs + 500, value: null });
-  const script = { faults: [fault('kill', 1000), fault('pause', 5000)] };
+  const fault = (nemesis: string, atMs: number) => timedStep(nemesis, null, atMs, atMs + 500);
+  const script = { round: scriptRound([fault('kill', 1000), fault('pause', 5000)]) };
   const smaller = scheduleOf({ ...plan, script }, History.from(ops)).keeping([1]).plan;
-  expect(smaller).toMatchObject({ nemeses: ['pause'], script: { faults: [fault('pause', 1000)] } });
+  expect(smaller).toMatchObject({ nemeses: ['pause'], script: { round: { steps: [fault('pause', 1000)] } } });
 });
 
 it('keeps to the line of a crash, whatever its node and numbers', () => {

@@ -8,8 +8,9 @@ import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { faultsOf } from '../../../../runner/run/record/script.js';
 import { plural } from '../../../../runner/shared/text.js';
 import { assumedElectionMs, roundsMs } from '../../../../runner/store/round-length.js';
-import type { StoredPlan, StoredTimedFault } from '../../../../runner/store/schema.js';
-import { planner, playsRounds, timedRounds, withOneStepLess, type TimedRound } from '../rounds.js';
+import type { StoredPlan, TimedStep } from '../../../../runner/store/schema.js';
+import { playsSequences, retimed } from '../../../../runner/store/script.js';
+import { planner, timedRounds, withOneStepLess, type TimedRound } from '../rounds.js';
 import { withFaults } from '../script-edit.js';
 
 /** A plan to try. */
@@ -40,7 +41,7 @@ const SLACK = 2;
 const MOST_NAMES = 4;
 
 export function scheduleOf(plan: StoredPlan, history: History): Schedule {
-  return playsRounds(plan) ? roundSchedule(plan, history) : timedSchedule(plan, history);
+  return playsSequences(plan) ? roundSchedule(plan, history) : timedSchedule(plan, history);
 }
 
 /** Rounds stay rounds: another node leads in each run, so recorded times and targets would miss it. */
@@ -66,22 +67,20 @@ function roundSchedule(original: StoredPlan, history: History): Schedule {
 
 function timedSchedule(original: StoredPlan, history: History): Schedule {
   const { fromNs, ms } = loadOf(history);
-  const played = (original.script?.faults ?? faultsOf(history)).filter(({ atMs }) => atMs < ms);
-  const planOf = (faults: readonly StoredTimedFault[]) => withFaults({ ...original, command: '', script: {} }, faults);
-  const candidateOf = (faults: readonly StoredTimedFault[]): Candidate => {
+  const played = (original.script?.round?.steps ?? faultsOf(history)).filter(({ from }) => from.atMs < ms);
+  const planOf = (faults: readonly TimedStep[]) => withFaults({ ...original, command: '', script: {} }, faults);
+  const candidateOf = (faults: readonly TimedStep[]): Candidate => {
     if (faults.length === 0) return withoutFaults(planOf([]), history);
-    const idleMs = (faults[0]?.atMs ?? 0) - (played[0]?.atMs ?? 0);
-    const plan = planOf(faults.map((each) => ({ ...each, atMs: each.atMs - idleMs, untilMs: each.untilMs - idleMs })));
+    const idleMs = (faults[0]?.from.atMs ?? 0) - (played[0]?.from.atMs ?? 0);
+    const plan = planOf(faults.map((step) => retimed(step, (atMs) => atMs - idleMs)));
     return {
       plan: { ...plan, timeMs: plan.timeMs + TAIL_MS },
       text: `${plural(faults.length, 'fault')} (${listText(faults.map(faultName))})`,
-      id: JSON.stringify(
-        faults.map(({ nemesis, value, atMs, untilMs }) => [nemesis, value, Math.round(untilMs - atMs)]),
-      ),
+      id: JSON.stringify(faults.map(({ fault, value, from, to }) => [fault, value, Math.round(to.atMs - from.atMs)])),
     };
   };
   return {
-    startsNs: played.map(({ atMs }) => fromNs + atMs * NS_PER_MS),
+    startsNs: played.map(({ from }) => fromNs + from.atMs * NS_PER_MS),
     canRepeat: false,
     withFewerSteps: [],
     keeping: (parts) => candidateOf(parts.flatMap((i) => played[i] ?? [])),
@@ -113,7 +112,7 @@ function faultsOfRound({ steps, points = [] }: TimedRound): readonly string[] {
   return points.length > 0 ? points.map(namePoint) : steps.map(({ fault }) => asWritten(fault));
 }
 
-function faultName({ nemesis, value }: StoredTimedFault): string {
+function faultName({ fault: nemesis, value }: TimedStep): string {
   const kind = faultNote(value)?.kind;
   return kind === undefined ? nemesis : `${nemesis}/${kind}`;
 }

@@ -1,16 +1,20 @@
+import { once } from 'node:events';
 import { DONE } from '../../../../src/generator/ask.js';
 import { clientNodes } from '../../../../src/control/cluster.js';
-import type { Generator } from '../../../../src/generator/types.js';
+import { timeLimit, type Generator } from '../../../../src/generator/index.js';
 import { changesData } from '../../../../src/history/changes.js';
 import { MEMBERS_MISSING } from '../../../../src/history/notes.js';
 import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
 import { defined } from '../../../shared/defined.js';
 import { budgetLeftMs, withBudgetFrom } from '../../../store/budget.js';
 import { crashesAtPoints, MESSAGE_SEQUENCES, type Round } from '../../../store/rounds.js';
-import { isOpenEnded } from '../../../store/timing.js';
+import { playsSequences } from '../../../store/script.js';
+import { isOpenEnded, loadLimitMs } from '../../../store/timing.js';
 import { gated } from '../gates.js';
 import type { Intervals } from '../intervals.js';
+import { hasTriedLittle, mostOvertimeMs } from '../overtime.js';
 import type { Recording } from '../recording.js';
+import { supervised } from '../restart-exited.js';
 import { AdminWatch } from './admin-watch.js';
 import type { Bursts } from './bursts.js';
 import { review } from './goals.js';
@@ -29,6 +33,7 @@ import { ClientProgress } from './client-progress.js';
 import { Standby } from './standby.js';
 import { RECOVERY, RoundTimer } from './round-timer.js';
 import { Talks } from './talks.js';
+import { TimedRounds } from './timed-rounds.js';
 
 const WARM_UP_MS = 300;
 /** How often a load without --time asks whether it may end. */
@@ -37,7 +42,10 @@ const END_POLL_MS = 500;
 const USUAL_WRITES = 60;
 const USUAL_MS = 3000;
 
-/** Plays the rounds that the scheduler picks, and lets the service recover between them. */
+/**
+ * Plays all faults of a load, and decides when it ends. The scheduler picks the rounds of sequences one by one, and the
+ * service recovers between them. Timed rounds play beside those, or alone.
+ */
 export class Conductor {
   readonly #context: RoundContext & { readonly recording: Recording };
   readonly #end = new AbortController();
@@ -47,6 +55,11 @@ export class Conductor {
   readonly #talks: Talks;
   readonly #recovery: Recovery;
   readonly #tours: PointTours;
+  readonly #timed: TimedRounds;
+  /** Whether the scheduler decides how long the load lasts. */
+  readonly #isOpenEnded: boolean;
+  /** The longest that the load may last. */
+  readonly #limitMs: number;
   #number = 0;
 
   constructor(
@@ -64,7 +77,15 @@ export class Conductor {
       clientNodes(run.cluster).map(({ name }) => name),
       finishing,
     );
-    this.#context = { recording, timer, standby, bursts, admin: new AdminWatch(timer), progress: new ClientProgress() };
+    this.#context = {
+      recording,
+      callNemesis: (name, call) => recording.callNemesis(name, call),
+      timer,
+      standby,
+      bursts,
+      admin: new AdminWatch(timer),
+      progress: new ClientProgress(),
+    };
     this.#places = new Places(run, recording.parts.workload.fixedKeys);
     this.#tours = new PointTours(recording);
     this.#talks = new Talks(recording);
@@ -72,6 +93,12 @@ export class Conductor {
     this.#prober = new Prober(this.#context, this.#places, this.#recovery);
     const placement = new Placement(recording, this.#places, this.#talks, timer);
     this.#scheduler = new Scheduler({ plan, timer, placement, prober: this.#prober });
+    this.#isOpenEnded = playsSequences(plan) && isOpenEnded(plan);
+    // A script has its own times, which a budget must not cut short.
+    const budgetMs = plan.script === undefined ? budgetLeftMs(plan) : Infinity;
+    const mostMs = Math.min(plan.timeMs + mostOvertimeMs(recording), budgetMs);
+    this.#limitMs = this.#isOpenEnded ? loadLimitMs(plan) : mostMs;
+    this.#timed = new TimedRounds(this.#context, { place: this.#places.whole, intervals, limitMs: this.#limitMs });
   }
 
   /** Whether the load phase is over. */
@@ -81,23 +108,72 @@ export class Conductor {
 
   /** Wraps the load, so that it spares the clients on standby and ends with the rounds. */
   steer(load: Generator): Generator {
-    return gated(load, (rest, context) => (this.isOver ? DONE : this.#context.standby.next(rest, context)));
+    const limited = this.#isOpenEnded ? load : timeLimit(this.#limitMs, load);
+    return gated(limited, (rest, context) => (this.isOver ? DONE : this.#context.standby.next(rest, context)));
   }
 
   stop(): void {
     this.#end.abort(new Error('the load has ended'));
   }
 
-  /** Resolves when the load phase is over and no nemesis call is in progress. */
-  async conduct(): Promise<void> {
-    const { timer, progress, admin } = this.#context;
-    const { restOfPlan: plan, run } = this.recording;
-    const endInTime = (): void => {
-      const leftMs = isOpenEnded(plan) ? this.#scheduler.leftMs : 0;
-      if (leftMs > 0) cancel = run.clock.after(Math.min(leftMs, END_POLL_MS), endInTime);
+  /**
+   * Resolves when the load phase is over and no nemesis call is in progress. `clientsDone` aborts once the clients have
+   * nothing more to do.
+   */
+  async conduct(clientsDone: AbortSignal): Promise<void> {
+    const { recording } = this;
+    using _end = this.#endInTime();
+    const timed = this.#timed.play().map((playing) => this.#untilOver(playing));
+    const main = playsSequences(recording.plan)
+      ? this.#playSequences()
+      : supervised(this.#awaitTimed(timed, clientsDone), recording);
+    const results = await Promise.allSettled([this.#untilOver(main).then(() => this.stop()), ...timed]);
+    const failure = results.find((result) => result.status === 'rejected');
+    if (failure !== undefined) throw failure.reason;
+  }
+
+  /** The end of the load is no failure of this work. Any failure ends the load. */
+  async #untilOver(work: Promise<void>): Promise<void> {
+    try {
+      await work;
+    } catch (error) {
+      if (this.isOver) return;
+      this.stop();
+      throw error;
+    }
+  }
+
+  #endInTime(): Disposable {
+    const { clock } = this.recording.run;
+    const endIfDue = (): void => {
+      const leftMs = this.#isOpenEnded ? this.#scheduler.leftMs : this.#overtimeMs;
+      if (leftMs > 0) cancel = clock.after(Math.min(leftMs, END_POLL_MS), endIfDue);
       else this.stop();
     };
-    let cancel = run.clock.after(Math.min(plan.timeMs, budgetLeftMs(plan, run.clock.now())), endInTime);
+    let cancel = clock.after(Math.min(this.recording.restOfPlan.timeMs, this.#limitMs), endIfDue);
+    return { [Symbol.dispose]: () => cancel() };
+  }
+
+  /** How much longer a load may go on whose usual time is up. */
+  get #overtimeMs(): number {
+    const { recording } = this;
+    const isNeeded = mostOvertimeMs(recording) > 0 && (this.#timed.owesFaults || hasTriedLittle(recording));
+    return isNeeded ? this.#limitMs - this.#context.timer.elapsedMs : 0;
+  }
+
+  /** Without sequences, a load also ends when neither its clients nor its faults have anything left to do. */
+  async #awaitTimed(timed: readonly Promise<void>[], clientsDone: AbortSignal): Promise<void> {
+    const { signal } = this.#context.timer;
+    const over = AbortSignal.any([signal, clientsDone]);
+    const calm = this.intervals.calm(timed.length === 0 ? over : signal).catch((error: unknown) => {
+      if (!over.aborted) throw error;
+    });
+    await Promise.all([calm, ...timed]);
+    if (!over.aborted) await once(over, 'abort');
+  }
+
+  async #playSequences(): Promise<void> {
+    const { timer, progress, admin } = this.#context;
     this.recording.observer = (op) => {
       progress.observe(op);
       admin.observe(op);
@@ -106,12 +182,8 @@ export class Conductor {
     };
     try {
       await this.#playAll();
-      await timer.sleep(plan.playsOnce === true ? 1 : this.#scheduler.leftMs / timer.unitMs);
-    } catch (error) {
-      if (!this.isOver) throw error;
+      await timer.sleep(this.recording.plan.playsOnce === true ? 1 : this.#scheduler.leftMs / timer.unitMs);
     } finally {
-      cancel();
-      this.stop();
       this.recording.observer = undefined;
     }
   }

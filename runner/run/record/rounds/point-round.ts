@@ -238,7 +238,7 @@ export class PointRound {
     if (kind === undefined) return false;
     const event = recording.recorder.count;
     const value = { kind, order: [node.name], ...drawn, ...this.#step.with, ...defined({ point }), isWatched: true };
-    const result = await recording.callNemesis(this.#nemesis, { f: 'start', value });
+    const result = await this.context.callNemesis(this.#nemesis, { f: 'start', value });
     const isDown = result !== undefined && (await node.state()) === 'stopped' && !this.#hasExited(node);
     const timeNs = recording.run.clock.now();
     const times = { dueNs: timeNs, timeNs, reactedNs: Infinity, endingNs: Infinity };
@@ -256,7 +256,7 @@ export class PointRound {
   async #endFault(): Promise<void> {
     const hit = [...this.record.hits.values()].at(-1);
     if (hit === undefined) return;
-    const end = await this.context.recording.callNemesis(this.#nemesis, { f: 'stop', value: null });
+    const end = await this.context.callNemesis(this.#nemesis, { f: 'stop', value: null });
     hit.hadEffect = (end as Partial<FaultEnd> | undefined)?.effect?.observed === true;
   }
 

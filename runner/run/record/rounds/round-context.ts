@@ -14,16 +14,10 @@ import type { Standby } from './standby.js';
 export interface RoundContext {
   readonly recording: Pick<
     Recording,
-    | 'run'
-    | 'parts'
-    | 'recorder'
-    | 'nemeses'
-    | 'callNemesis'
-    | 'changesMembersOfCopy'
-    | 'livenessBoundMs'
-    | 'recoveryMs'
-    | 'trouble'
+    'run' | 'parts' | 'recorder' | 'nemeses' | 'changesMembersOfCopy' | 'livenessBoundMs' | 'recoveryMs' | 'trouble'
   >;
+  /** Makes and records a call. Timed rounds keep it apart from audits. */
+  readonly callNemesis: Recording['callNemesis'];
   readonly timer: RoundTimer;
   readonly admin: AdminWatch;
   readonly progress: ClientProgress;
@@ -42,7 +36,7 @@ export interface StepContext extends RoundContext {
   readonly round: Round;
   readonly place: Place;
   readonly probe: Probe | undefined;
-  readonly random: Random;
+  readonly random: Pick<Random, 'fork'>;
   readonly record: RoundRecord;
   readonly milestones: Milestones;
   /** The last step in line for each nemesis, which has one fault at a time. */

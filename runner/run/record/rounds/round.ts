@@ -1,4 +1,3 @@
-import type { Random } from '../../../../src/random/random.js';
 import { loadOf } from '../../../steps/loads/index.js';
 import { MOST } from '../../../steps/stage.js';
 import { pausesClients, type Round } from '../../../store/rounds.js';
@@ -19,7 +18,7 @@ export class RunningRound {
     private readonly context: RoundContext,
     private readonly round: Round,
     private readonly place: Place,
-    private readonly random: Random,
+    private readonly random: StepContext['random'],
     private readonly probe?: Probe,
   ) {
     this.record = new RoundRecord(round, place, { timer: context.timer, system: context.recording.run.system });

@@ -85,12 +85,12 @@ export class RunningStep {
   }
 
   async #start(value: unknown, { leader, rivals }: AimedFault, dueNs: number) {
-    const { recording, record, milestones, timer } = this.context;
+    const { recording, record, milestones, timer, callNemesis } = this.context;
     const nemesis = this.#nemesis;
     // The load may have ended while this step was waiting for its nemesis.
     timer.signal.throwIfAborted();
     const event = recording.recorder.count;
-    const result = await recording.callNemesis(nemesis, { f: 'start', value });
+    const result = await callNemesis(nemesis, { f: 'start', value });
     const { targets = [] } = (result ?? {}) as Partial<FaultValue>;
     const times = { dueNs, timeNs: recording.run.clock.now(), reactedNs: Infinity, endingNs: Infinity };
     const hit: Hit = { nemesis, event, targets, leader, rivals, hadEffect: false, ...times };
@@ -124,10 +124,10 @@ export class RunningStep {
 
   /** Repeats a stop that fails, because the later rounds would play under its fault. */
   async #stop(): Promise<Partial<FaultEnd> | undefined> {
-    const { recording, timer } = this.context;
+    const { recording, timer, callNemesis } = this.context;
     const nemesis = this.#nemesis;
     for (let attempt = 1; ; attempt++) {
-      const end = await awaitHealing(recording.callNemesis(nemesis, { f: 'stop', value: null }), nemesis, recording);
+      const end = await awaitHealing(callNemesis(nemesis, { f: 'stop', value: null }), nemesis, recording);
       if (end !== undefined || attempt === STOP_ATTEMPTS) return end as Partial<FaultEnd> | undefined;
       await recording.run.clock.sleep(STOP_PAUSE_MS, timer.signal);
     }

@@ -58,10 +58,9 @@ export async function run(
 export const reads = (count: number): ReturnType<typeof limit> => clients(limit(count, repeat({ f: 'read' })));
 export const completions = (ops: readonly Op[]): readonly Op[] => ops.filter((op) => op.type !== 'invoke');
 
-/** Counts the outcomes of client and nemesis operations. */
+/** Counts the outcomes of operations. */
 function countsOf(ops: readonly Op[]) {
-  const calls = completions(ops).filter(({ process }) => typeof process === 'number');
-  const faults = completions(ops).filter(({ process }) => typeof process === 'string');
+  const calls = completions(ops);
   const ended = (type: Op['type'], code?: string): number =>
     calls.filter((op) => op.type === type && (code === undefined || op.error?.code === code)).length;
   return {
@@ -72,7 +71,5 @@ function countsOf(ops: readonly Op[]) {
     timeouts: ended('info', 'timeout'),
     interrupted: ended('info', 'interrupted'),
     openFailures: ended('fail', 'open-failed'),
-    faults: faults.length,
-    faultErrors: faults.filter(({ error }) => error !== undefined).length,
   };
 }
