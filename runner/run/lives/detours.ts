@@ -50,6 +50,7 @@ export function withDetour<P extends Plan>(plan: P, { sort, name }: Detour): P {
     case 'sequence':
       return { ...plan, ...without(({ sequence }) => sequence === name) };
     case 'fault':
+      if (plan.rounds === undefined) return { ...plan, nemeses: plan.nemeses.filter((other) => other !== name) };
       return { ...plan, ...without((round) => nemesesIn([round]).has(name)) };
     case 'file':
       return { ...plan, life: { ...life, withoutFiles: [...(life.withoutFiles ?? []), name] } };

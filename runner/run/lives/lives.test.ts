@@ -120,6 +120,12 @@ describe('the plan of the next life', async () => {
     expect([effects.has('partition'), effects.has('kill')]).toEqual([false, true]);
   });
 
+  it('has other independent faults, without one that is left out', () => {
+    const independent = planRun({ schedule: ['independent'], nemesis: ['partition', 'kill'] }, 1, 0);
+    const rest = withDetour(restOf(independent, { ...course, rounds: [] }, true), { sort: 'fault', name: 'kill' });
+    expect(rest).toMatchObject({ seed: 2, nemeses: ['partition'], timeMs: independent.timeMs - course.loadMs });
+  });
+
   it('begins with the hardest fault if the life is young', async () => {
     const young = youngPlan(plan, restOf(plan, course, true), 0);
     const { sequences } = await dryRun(young ?? plan);

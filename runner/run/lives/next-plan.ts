@@ -46,6 +46,8 @@ export function restOf<P extends Plan>(plan: P, course: Course, isSettled: boole
     // What needs no fault has had its chance to show in a life that got as far as its first round.
     ...(course.rounds.length === 0 && defined({ burst, calmMs })),
     ...defined({ rounds, families }),
+    // Independent faults follow from the seed, and would otherwise be the same again.
+    ...(rounds === undefined && { seed: (plan.seed + 1) % 2 ** 32 }),
     ...(!isOpenEnded(plan) && { timeMs: Math.round(plan.timeMs - course.loadMs) }),
     life: inheritance(plan, course),
     // Only `replay` can repeat such a plan.

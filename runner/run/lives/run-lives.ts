@@ -1,6 +1,7 @@
 import { hintOf, messageOf } from '../../../src/errors.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { notice, type CliContext } from '../../shared/context.js';
+import { counts } from '../../shared/counted-faults.js';
 import { diskError } from '../../shared/full-disk.js';
 import { wholeMemory } from '../../shared/room.js';
 import { budgetLeftMs, withSpentBudget } from '../../store/budget.js';
@@ -26,6 +27,7 @@ const MAX_YOUNG = 3;
 const MAX_STRETCH = 4;
 /** A life needs this much of --budget for its load. */
 const LEAST_LOAD_MS = 15_000;
+const INTERRUPTED = 'it was interrupted';
 
 /** Like `runAndStore`, but goes on with a fresh cluster after a finding, and ends with young ones if there is none. */
 export function runLives(
@@ -38,19 +40,16 @@ export function runLives(
   if (most === 1 || !mayLiveAgain(target, plan)) return runAndStore(target, plan, options, context);
   const hasYoung = isOpenEnded(plan) && plan.sequences !== undefined && (plan.part ?? plan.budget) === undefined;
   const life = { number: 1, ...(hasYoung && { young: Math.min(MAX_YOUNG, most - 1) }) };
-  return new Series(target, new StoredLives(options, context), context, most).run({
-    ...plan,
-    ...(affordsCheck(plan) && { checksDuringLoad: true }),
-    life,
-  });
+  const series = new Series(target, new StoredLives(options, context), context, most);
+  return series.run({ ...plan, ...(affordsCheck(plan) && { checksDuringLoad: true }), life });
 }
 
-/** Each test of an application ends by itself. */
+/** Each test of an application ends by itself, and a simulation that draws its own faults is part of a search. */
 function mayLiveAgain({ provider, test }: Target, plan: StoredPlan): boolean {
-  const { ownership, failFast, keepRunning, families, nemeses } = plan;
+  const { ownership, failFast, keepRunning, families } = plan;
   if (failFast === true || keepRunning === true || test.hasFixedFaults) return false;
   const isDisposable = ownership.processes === 'ours' && ownership.data === 'disposable';
-  return isDisposable && (families !== undefined || (nemeses.length === 0 && provider.virtual === undefined));
+  return isDisposable && (families !== undefined || provider.virtual === undefined);
 }
 
 /** Whether a finding should end a life under --time. The check during the load keeps the events as objects. */
@@ -141,31 +140,37 @@ class Series {
     for (let turn = 0; turn < count && this.#findings.news.length === 0; turn++) {
       const young = youngPlan(plan, rest, turn);
       if (young === undefined) return;
-      const first = young.rounds?.[0]?.sequence;
-      notice(
-        this.context,
-        `Life ${this.#tally.count + 1} starts on empty data, and meets the sequence ${first} at once.`,
-      );
-      if ((await this.#playFurther(young)) === undefined) return;
-      this.#tally.young++;
+      notice(this.context, `Life ${this.#tally.count + 1} starts on empty data, and meets its hardest fault at once.`);
+      const ended = await this.#playFurther(young);
+      if (ended === undefined) return;
+      this.#countYoung(ended.life.results);
     }
+  }
+
+  /** A young life is too short to earn a verdict of its own, but any other gap in it must show. */
+  #countYoung({ verdict, kind, headline, faults, interrupted }: StoredResults): void {
+    if (interrupted) return;
+    if (verdict === 'unknown' && kind !== 'coverage')
+      this.#tally.troubles.push(`life ${this.#tally.count} has no verdict: ${headline}`);
+    else if (faults.some(counts)) this.#tally.young++;
   }
 
   /** What the earlier lives have shown stands, whatever keeps this one from its verdict. */
   async #playFurther(plan: StoredPlan): Promise<Ended | undefined> {
-    if (this.context.signal.aborted) return void (this.#tally.stopped = 'it was interrupted');
+    if (this.context.signal.aborted) return void (this.#tally.stopped = INTERRUPTED);
     try {
       return await this.#play(plan);
     } catch (thrown) {
-      const error = diskError(thrown) ?? thrown;
-      const life = `life ${plan.life?.number}`;
-      this.#tally.stopped = this.context.signal.aborted ? 'it was interrupted' : `${life} ended with an error`;
-      if (!this.context.signal.aborted)
-        this.#tally.troubles.push(
-          [`${life} ended with an error: ${messageOf(error)}`, hintOf(error) ?? []].flat().join('\n'),
-        );
+      this.#noteError(diskError(thrown) ?? thrown);
       return undefined;
     }
+  }
+
+  #noteError(error: unknown): void {
+    const tally = this.#tally;
+    if (this.context.signal.aborted) return void (tally.stopped = INTERRUPTED);
+    tally.stopped = `life ${tally.count} ended with an error`;
+    tally.troubles.push([`${tally.stopped}: ${messageOf(error)}`, hintOf(error) ?? []].flat().join('\n'));
   }
 
   async #play(plan: StoredPlan): Promise<Ended> {
@@ -192,6 +197,6 @@ class Series {
     tally.faults += faults.filter(({ effect }) => effect?.observed === true).length;
     for (const { start, end } of course.rounds)
       if (end !== undefined && (end.missed ?? end.cutShort) === undefined) tally.sequences.push(start.sequence);
-    if (interrupted) tally.stopped = 'it was interrupted';
+    if (interrupted) tally.stopped = INTERRUPTED;
   }
 }
