@@ -108,8 +108,11 @@ class Series {
     if (reason !== undefined) return void (this.#tally.stopped = reason);
     const rest = restOf(plan, course, this.#findings.news.length > 0);
     if (detour === undefined) return rest;
+    const next = withDetour(rest, detour);
+    if (next.nemeses.length === 0 && plan.nemeses.length > 0)
+      return void (this.#tally.stopped = `its only fault kept showing "${finding.sightings[0].name}"`);
     finding.detours.push(detour);
-    return withDetour(rest, detour);
+    return next;
   }
 
   #limit(plan: StoredPlan, { loadMs }: Course): string | undefined {
