@@ -74,7 +74,7 @@ describe.concurrent('an ordinary user', { timeout: 120_000 }, () => {
 
   it.for([
     ['unshare', /^unshare .*controller\.js$/],
-    ['the controller', /^\S*node \S*controller\.js$/],
+    ['the controller', /^\S*node \S*cached\.js \S*controller\.js$/],
     ['the command', undefined],
   ] as const)('is left with a history and no process after SIGKILL of %s', async ([name, pattern]) => {
     const cwd = home(name.replace(' ', '-'));

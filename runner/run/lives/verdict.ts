@@ -33,7 +33,9 @@ export function resultsOfRun(
   };
   return {
     ...lead,
-    ...(lead.besidesKnown !== undefined && (lead !== last || totals.stopped !== undefined) && besidesKnown(last, totals.stopped)),
+    ...(lead.besidesKnown !== undefined &&
+      (lead !== last || totals.stopped !== undefined) &&
+      besidesKnown(last, totals.stopped)),
     ...(rounds && untested && { rounds: { ...rounds, untested } }),
     troubles: [...lead.troubles, ...hideInRecord(troubles)],
     lives: { ...totals, findings: findings.map(listed) },
