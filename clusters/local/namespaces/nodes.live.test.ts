@@ -47,6 +47,7 @@ describe.skipIf(!namespaces.support().ok)('local nodes (need permission to creat
     folder = await Folder.make();
     chmodSync(folder.path, 0o755);
     cpSync(bundleFolder(), join(program(), '..'), { recursive: true, filter: (path) => !path.endsWith('.map') });
+    cpSync(join(bundleFolder(), '../../bin'), join(folder.path, 'faultline/bin'), { recursive: true });
     writeFileSync(join(program(), '../package.json'), '{"type":"module"}');
     await bundleProgram('enclosed.ts', program());
   });

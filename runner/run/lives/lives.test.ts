@@ -18,7 +18,16 @@ const at = (path: string): Circumstances => ({
 
 function seen(name: string, fault?: Circumstances, more: Partial<Sighting> = {}): Sighting {
   const nature = { 'stale read': 'answer', stuck: 'failure' }[name] ?? 'divergence';
-  return { name, symptoms: [], isKnown: false, nature, fault, operation: undefined, ...more } as Sighting;
+  return {
+    name,
+    symptoms: [],
+    isKnown: false,
+    isMute: false,
+    nature,
+    fault,
+    operation: undefined,
+    ...more,
+  } as Sighting;
 }
 
 function distinct(...sightings: Sighting[]): number {
@@ -31,6 +40,7 @@ describe('the findings of several lives', () => {
   it.each([
     ['one name under two faults', seen('lost write', CUT), seen('lost write', { ...CUT, nemesis: 'kill' })],
     ['a stale read under any fault', seen('stale read', CUT), seen('stale read', POWER)],
+    ['an exit that says nothing', seen('stuck', CUT), seen('exit code #', CUT, { nature: 'failure', isMute: true })],
     ['two signs of replicas that have diverged', seen('lost write', CUT), seen('replicas disagree', CUT)],
     ['any wrong answer after lost data', seen('lost write', POWER), seen('stale read', POWER)],
     ['names that came together', seen('lost write', CUT, { symptoms: ['stuck'] }), seen('stuck', CUT)],

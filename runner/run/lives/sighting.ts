@@ -1,10 +1,12 @@
 /** What is known about the finding that leads in one life, so that it can be compared with those of other lives. */
 import { pointIn, type CrashPoint } from '../../../src/history/crash-points.js';
 import { KEY_CAME_BACK } from '../../../src/history/deletes.js';
+import { exitNote } from '../../../src/history/notes.js';
 import type { WorkloadOperations } from '../../../src/plugin/operation.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { leadingIncident, type Incident } from '../../analysis/incident.js';
 import { LOST } from '../../analysis/lost-write.js';
+import { decisiveFindings } from '../../analysis/results.js';
 import { runFindings } from '../../store/run-findings.js';
 import type { Plan, StoredResults } from '../../store/schema.js';
 import type { Course } from './course.js';
@@ -22,6 +24,8 @@ export interface Sighting {
   readonly symptoms: readonly string[];
   readonly isKnown: boolean;
   readonly nature: Nature;
+  /** Set for an exit with no telling line, whose name says only how the node ended. */
+  readonly isMute: boolean;
   /** The fault that has most likely led to it. Undefined if it came before all faults. */
   readonly fault: Circumstances | undefined;
   /** The operation that showed it, if the load can do without that one. */
@@ -57,7 +61,21 @@ export function sightingOf(evidence: Evidence): Sighting | undefined {
   const incident = leadingIncident(results, history);
   const operation = operationsAt(incident, history).find((f) => operations[f]?.optional === true);
   const nature = natureOf(all[0]?.kind ?? '', incident);
-  return { name, symptoms, isKnown, nature, fault: circumstancesOf(incident, evidence), operation };
+  return {
+    name,
+    symptoms,
+    isKnown,
+    nature,
+    isMute: isMute(results, history),
+    fault: circumstancesOf(incident, evidence),
+    operation,
+  };
+}
+
+function isMute(results: StoredResults, { recorded }: AnalyzedHistory): boolean {
+  const event = recorded.event(decisiveFindings(results)[0]?.ops[0] ?? -1);
+  const exit = event && exitNote(event);
+  return exit !== undefined && exit.line === undefined;
 }
 
 function natureOf(kind: string, incident: Incident | undefined): Nature {
@@ -97,6 +115,9 @@ export function isSameBug(earlier: Sighting, later: Sighting): boolean {
   if (earlier.fault === undefined || later.fault === undefined) return earlier.name === later.name;
   // A wrong answer that leaves no trace has nothing to do with a disk, even if it follows a power failure.
   if (earlier.nature === 'answer' && earlier.name === later.name) return true;
+  const areFailures = earlier.nature === 'failure' && later.nature === 'failure';
+  // Nothing tells such an exit from the other.
+  if (areFailures && (earlier.isMute || later.isMute)) return true;
   if (earlier.fault.harmsDisk !== later.fault.harmsDisk) return false;
   if (namesOf(earlier).includes(later.name) || namesOf(later).includes(earlier.name)) return true;
   const [first, second] = [earlier.fault.point?.path, later.fault.point?.path];
