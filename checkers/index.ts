@@ -75,7 +75,7 @@ export const checkers: Readonly<Record<string, CheckerFactory>> = {
     const model = usersModelOf(chosen.model);
     const isRegister = REGISTERS.some((name) => model === modelOf(name));
     const checker = isRegister ? withLostWrites(linearizable(chosen), chosen.init) : linearizable(chosen);
-    // Whoever reads `Checker.model` applies it to each key by itself.
+    // A user of `Checker.model` applies it to each key by itself.
     if (model.spansKeys !== undefined) return checker;
     return model === modelOf('owner-mutex') ? withLeases({ ...checker, model }) : { ...checker, model };
   },

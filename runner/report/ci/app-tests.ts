@@ -63,7 +63,10 @@ export function casesOf(run: ReportedRun): readonly ReportedRun[] {
 function furtherCasesOf({ name, further = [], seed, expected, tested }: ReportedRun): readonly ReportedRun[] {
   return further.map(({ isKnown, ...finding }) => ({
     ...finding,
-    ...{ seed, expected, durationMs: 0, ...defined({ tested }) },
+    seed,
+    expected,
+    durationMs: 0,
+    ...defined({ tested }),
     name: `${name}: ${finding.name}`,
     outcome: isKnown ? 'passed' : 'failed',
     command: finding.dir === undefined ? finding.command : `faultline replay ${shellWord(finding.dir)}`,

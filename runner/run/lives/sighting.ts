@@ -120,8 +120,9 @@ export function isSameBug(earlier: Sighting, later: Sighting): boolean {
   if (areFailures && (earlier.isMute || later.isMute)) return true;
   if (earlier.fault.harmsDisk !== later.fault.harmsDisk) return false;
   if (namesOf(earlier).includes(later.name) || namesOf(later).includes(earlier.name)) return true;
-  const [first, second] = [earlier.fault.point?.path, later.fault.point?.path];
-  if (first !== undefined && second !== undefined && first !== second) return false;
+  const earlierFile = earlier.fault.point?.path;
+  const laterFile = later.fault.point?.path;
+  if (earlierFile !== undefined && laterFile !== undefined && earlierFile !== laterFile) return false;
   if (earlier.nature === 'failure' || later.nature === 'failure') return false;
   // A node that has lost data may give any wrong answer.
   return earlier.fault.harmsDisk || (earlier.nature === 'divergence' && later.nature === 'divergence');

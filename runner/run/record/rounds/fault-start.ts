@@ -20,7 +20,7 @@ export interface AimedFault extends Pick<Hit, 'leader' | 'rivals'> {
   value(parameters: object | undefined): unknown;
 }
 
-/** The fault of a step that has a `value`. Nobody is asked for the leader. */
+/** The fault of a step that has a `value`. It needs no leader. */
 export function fixedFault({ value }: Step): AimedFault {
   return { targets: orderIn(value), leader: undefined, rivals: [], value: () => value };
 }

@@ -20,7 +20,7 @@ export class Milestones {
     this.#milestone(name, step).abort(name);
   }
 
-  /** Nobody waits any longer for a step that is over, even if it has failed or had no fault. */
+  /** Other steps stop waiting for a step that is over, even if it has failed or had no fault. */
   finish(step: number): void {
     this.#finished.add(step);
     for (const [name, controller] of this.#steps.get(step) ?? []) controller.abort(name);
