@@ -105,10 +105,13 @@ const folder = mkdtempSync(join(tmpdir(), 'faultline-build-'));
 process.chdir(folder);
 // The cache would mark each function that became hot here, and V8 would make machine code for it in every check.
 setFlagsFromString('--no-sparkplug');
+// V8 drops the code of functions that have not run for a while, and each check would then parse the whole script.
+setFlagsFromString('--no-flush-bytecode');
 process.on('exit', () => {
   process.chdir(__dirname);
   rmSync(folder, { recursive: true });
   setFlagsFromString('--sparkplug');
+  setFlagsFromString('--flush-bytecode');
   writeCaches();
 });
 warmUp();
