@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { lastOutput } from '../../src/log-tail.js';
-import { describeExit, describeFailedStart } from './exits.js';
+import { describeExit, describeExitAtStart, describeFailedStart } from './exits.js';
 
 const ASSERTION = "store: log.c:63: append: Assertion `index == next' failed";
 const DUMP = Array.from({ length: 200 }, (_, i) => `counter_${i}:0`).join('\n');
@@ -91,6 +91,18 @@ describe('describeExit', () => {
   it('does not let an ignored line or signal excuse another crash', () => {
     expect(exit('SIGABRT', ASSERTION, { ignoredLogPatterns: ['SIGABRT'] }).isCrash).toBe(true);
     expect(exit(2, 'evicted\none\ntwo\npanic: nil map', { ignoredLogPatterns: ['evicted'] }).isCrash).toBe(true);
+  });
+});
+
+describe('describeExitAtStart', () => {
+  const exit = { node: 'n1', code: 1, signal: null, tail: 'loading\nno such segment\n' };
+
+  it('names a crash like a failed start, and keeps its excuses', () => {
+    expect(describeExitAtStart(exit)).toEqual({ ...describeExit(exit), line: describeFailedStart(exit).line });
+  });
+
+  it('quotes no line that came long before the exit', () => {
+    expect(describeExitAtStart(exit, { wasQuiet: true }).line).toBeUndefined();
   });
 });
 

@@ -7,6 +7,7 @@ import { functionOfFrame, isLine, type LineKind } from '../../src/line-kinds.js'
 import { lastTrace, traceMessage } from '../../src/log-tail.js';
 import type { LogPattern, LogPatterns } from '../../src/plugin/log-patterns.js';
 import { hide } from '../../src/secrets/hide.js';
+import { defined } from './defined.js';
 import { clip, printable } from './text.js';
 import { logMessage } from './log-text.js';
 import { withShortPanic } from './panics.js';
@@ -77,15 +78,23 @@ export function describeExit(exit: UnexpectedExit, rule: CrashRule = {}): ExitNo
   return { ...note, isCrash: true, mayBeDeliberate: true, ...pleaOf({ reason, own }) };
 }
 
+/** The last line of a program that has yet to serve is about its start, and so names a crash that no other line does. */
+export function describeExitAtStart(exit: UnexpectedExit, rule: CrashRule = {}): ExitNote {
+  const usual = describeExit(exit, rule);
+  if (!usual.isCrash || usual.how === OUT_OF_MEMORY || rule.wasQuiet === true) return usual;
+  return { ...usual, ...defined({ line: usual.line ?? lastWordsOf(exit).at(-1) }) };
+}
+
 /** A program must start on the files that its own crash has left, so an orderly exit is not taken for deliberate. */
 export function describeFailedStart(exit: UnexpectedExit, rule: CrashRule = {}): ExitNote {
-  const usual = describeExit(exit, rule);
+  const usual = describeExitAtStart(exit, rule);
   if (!usual.isCrash || usual.how === OUT_OF_MEMORY) return usual;
-  const own = lastMessages(linesOf(stripVTControlCharacters(exit.tail))).map((line) => quoted(logMessage(line)));
   const { mayBeDeliberate: _, ...unexcused } = usual;
-  const line = usual.line ?? own.at(-1);
-  const note = usual.blamesSurroundings === true ? usual : unexcused;
-  return { ...note, ...(line !== undefined && { line }), failedStart: own.join('\n') };
+  return { ...(usual.blamesSurroundings === true ? usual : unexcused), failedStart: lastWordsOf(exit).join('\n') };
+}
+
+function lastWordsOf({ tail }: UnexpectedExit): readonly string[] {
+  return lastMessages(linesOf(stripVTControlCharacters(tail))).map((line) => quoted(logMessage(line)));
 }
 
 /** Returns undefined for an end by a signal such as SIGTERM, with which a supervisor may stop its processes. */

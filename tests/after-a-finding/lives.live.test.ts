@@ -26,13 +26,7 @@ describe.skipIf(obstacle).concurrent(titled('the lives of a run', obstacle), { t
     const { exitCode, output, root, lead, results } = await test('two', ...TWO_BUGS, '--junit', junit);
     expect(exitCode, output).toBe(EXIT.invalid);
     const findings = results.lives?.findings ?? [];
-    // The crash is named by its exit code if the node was not seen to be starting.
-    const crash = expect.stringMatching(/^(the manifest is empty|exit code #)$/) as string;
-    expect(
-      findings.map(({ name }) => name),
-      output,
-    ).toEqual(expect.arrayContaining(['lost write', crash]));
-    expect(findings, output).toHaveLength(2);
+    expect(findings.map(({ name }) => name).toSorted(), output).toEqual(['lost write', 'the manifest is empty']);
     expect(output).toMatch(/2 distinct findings in \d+ lives/);
     expect(output.indexOf('✗ INVALID')).toBeLessThan(output.indexOf('Life 2 starts'));
 
@@ -55,7 +49,7 @@ describe.skipIf(obstacle).concurrent(titled('the lives of a run', obstacle), { t
   });
 
   it('do not fail for a known finding', async () => {
-    const { exitCode, output, results } = await test('known', ...STORE, '--known', 'crash');
+    const { exitCode, output, results } = await test('known', ...STORE, '--known', 'the manifest is empty');
     expect(exitCode, output).toBe(EXIT.valid);
     expect(results.besidesKnown).toBe('valid');
   });

@@ -8,6 +8,7 @@ import { stretched } from '../../../src/time/timeout-factor.js';
 import {
   describeChildDeath,
   describeExit,
+  describeExitAtStart,
   describeFailedStart,
   isFromOutside,
   type CrashRule,
@@ -52,12 +53,13 @@ export class ExitWatch implements Disposable {
 
   /** Notes the exits since the last look. */
   look(): void {
-    const { run, recorder, recovering, signal } = this.recording;
+    const { run, recorder, recovering, restarts, signal } = this.recording;
     // An interrupt may reach the nodes too.
     if (signal.aborted) return;
     for (const exit of run.cluster.unexpectedExits().slice(this.#seen)) {
       this.#seen++;
-      const describe = recovering.delete(exit.node) ? describeFailedStart : describeExit;
+      const usually = restarts.isStarting(exit.node, run.clock.now()) ? describeExitAtStart : describeExit;
+      const describe = recovering.delete(exit.node) ? describeFailedStart : usually;
       const note = describe(exit, this.#ruleFor(exit.node));
       recorder.note('monitor', 'exit', note);
       if (isFromOutside(note)) this.#endIfSpoiled(note);

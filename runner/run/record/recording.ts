@@ -25,6 +25,7 @@ import { interpret, INTERRUPTED, type InterpreterOptions } from './interpreter.j
 import { Patience } from './patience.js';
 import type { RunParts, RunSinks } from './provision.js';
 import { Recorder } from './recorder.js';
+import { Restarts } from './restarts.js';
 import { ShardNotes } from './shard-notes.js';
 import { StallWatch } from './stall-watch.js';
 import { thrownError } from './worker.js';
@@ -44,6 +45,7 @@ export class Recording {
   /** The keys that clients have used, in order of first use. */
   readonly keys = new Set<Key>();
   readonly troubles: string[] = [];
+  readonly restarts = new Restarts();
   /** The nodes that are starting again after a crash at a point. */
   readonly recovering = new Set<string>();
   /** The parts of the workload that a finding has ended. */
@@ -322,6 +324,7 @@ export class Recording {
       if (op.key !== undefined) this.keys.add(op.key);
     } else this.#bound.observe(op);
     this.activity.observe(op);
+    this.restarts.observe(op);
     this.#disruptions?.observe(op);
     if (isFaultEvent(op)) this.parts.workload.observeFault?.(op, this.run);
     if (this.#looksBack || !isClientOp(op)) this.log.add(op);
