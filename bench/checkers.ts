@@ -118,7 +118,9 @@ export async function benchCheckers(): Promise<void> {
   const chosen = optionOf('model')?.split(',');
   const length = Number(optionOf('operations') ?? 20_000);
   const doubt = Number(optionOf('unknown') ?? 0);
-  const models = (chosen ?? Object.keys(MODELS)).map((model) => pair((valid) => modelRow(model, length, doubt, valid)));
+  // Range queries have a benchmark of their own.
+  const all = Object.keys(MODELS).filter((model) => MODELS[model]?.hasStatements !== true);
+  const models = (chosen ?? all).map((model) => pair((valid) => modelRow(model, length, doubt, valid)));
   const parts: Readonly<Record<string, readonly Group[]>> = {
     common: COMMON,
     crowded: CROWDED,
