@@ -1,5 +1,6 @@
 import type { Detour } from './detours.js';
-import { isSameBug, namesOf, type Sighting } from './sighting.js';
+import { isSameBug } from './same-bug.js';
+import type { Sighting } from './sighting.js';
 
 /** One bug, as far as a run can tell. `example` is the life that showed it first. */
 export interface Distinct<Life> {
@@ -20,7 +21,8 @@ export class Findings<Life> {
 
   /** Returns the finding that the sighting belongs to, which is new if that is its only one. */
   add(sighting: Sighting, life: Life, number: number): Distinct<Life> {
-    const same = this.all.find(({ sightings }) => sightings.some((earlier) => belongsTo(earlier, sighting)));
+    const fitting = this.all.filter(({ sightings }) => isSameBug(sightings, sighting));
+    const same = fitting.find(({ sightings }) => sightings.some(({ name }) => name === sighting.name)) ?? fitting[0];
     if (same === undefined) {
       const distinct: Distinct<Life> = { example: life, sightings: [sighting], lives: [number], detours: [] };
       this.all.push(distinct);
@@ -30,10 +32,4 @@ export class Findings<Life> {
     same.lives.push(number);
     return same;
   }
-}
-
-function belongsTo(earlier: Sighting, later: Sighting): boolean {
-  // A life that goes on past a finding has it as a known one.
-  if (later.isKnown) return namesOf(earlier).includes(later.name);
-  return !earlier.isKnown && isSameBug(earlier, later);
 }

@@ -9,25 +9,28 @@ import { Findings } from './findings.js';
 import { isCutShort, restOf, youngPlan } from './next-plan.js';
 import type { Circumstances, Sighting } from './sighting.js';
 
-const CUT: Circumstances = { timeNs: 0, nemesis: 'partition', sequence: 'depose', point: undefined, harmsDisk: false };
-const POWER: Circumstances = { ...CUT, nemesis: 'power', sequence: 'blackout', harmsDisk: true };
+const CUT: Circumstances = { timeNs: 0, nemesis: 'partition', sequence: 'depose', point: undefined };
+const POWER: Circumstances = { ...CUT, nemesis: 'power', sequence: 'blackout' };
 const at = (path: string): Circumstances => ({
   ...POWER,
   point: { phase: 'serving', side: 'after', step: 'write', path },
 });
+const UNSYNCED = { disk: 'likely' } as const;
 
 function seen(name: string, fault?: Circumstances, more: Partial<Sighting> = {}): Sighting {
-  const nature = { 'stale read': 'answer', stuck: 'failure' }[name] ?? 'divergence';
+  const isAnswer = ['stale read', 'aborted write seen', 'duplicate'].includes(name);
   return {
     name,
+    kind: name,
     symptoms: [],
     isKnown: false,
     isMute: false,
-    nature,
+    nature: name === 'stuck' ? 'failure' : isAnswer ? 'answer' : 'divergence',
     fault,
+    disk: fault?.nemesis === 'power' ? 'possible' : 'none',
     operation: undefined,
     ...more,
-  } as Sighting;
+  };
 }
 
 function distinct(...sightings: Sighting[]): number {
@@ -42,15 +45,20 @@ describe('the findings of several lives', () => {
     ['a stale read under any fault', seen('stale read', CUT), seen('stale read', POWER)],
     ['an exit that says nothing', seen('stuck', CUT), seen('exit code #', CUT, { nature: 'failure', isMute: true })],
     ['two signs of replicas that have diverged', seen('lost write', CUT), seen('replicas disagree', CUT)],
-    ['any wrong answer after lost data', seen('lost write', POWER), seen('stale read', POWER)],
+    ['a wrong answer beside replicas that have diverged', seen('stale read', CUT), seen('lost write', CUT)],
+    ['a loss that a power failure only accompanied', seen('lost write', CUT), seen('lost write', POWER)],
+    ['any wrong answer after lost data', seen('lost write', POWER, UNSYNCED), seen('stale read', POWER)],
     ['names that came together', seen('lost write', CUT, { symptoms: ['stuck'] }), seen('stuck', CUT)],
     ['what needs no fault, under a fault', seen('stale read'), seen('stale read', POWER)],
     ['a finding that a life went on past', seen('stale read'), seen('stale read', CUT, { isKnown: true })],
   ])('are one for %s', (_, first, second) => expect(distinct(first, second)).toBe(1));
 
   it.each([
-    ['a loss with and without harm to a disk', seen('lost write', CUT), seen('lost write', POWER)],
-    ['a stale read and a loss in partitions', seen('stale read', CUT), seen('lost write', CUT)],
+    ['a loss in a partition, and one of unsynced data', seen('lost write', CUT), seen('lost write', POWER, UNSYNCED)],
+    ['the same in the other order', seen('lost write', POWER, UNSYNCED), seen('lost write', CUT)],
+    ['two wrong answers that leave the state intact', seen('stale read', CUT), seen('aborted write seen', CUT)],
+    ['a loss and a write that took effect twice', seen('lost write', CUT), seen('duplicate', CUT)],
+    ['what needs no fault, and another name', seen('stale read'), seen('lost write', CUT)],
     ['a failure and a loss', seen('stuck', POWER), seen('lost write', POWER)],
     ['two names at two files', seen('lost write', at('log')), seen('resurrected key', at('table'))],
     ['a new finding after a known one', seen('lost write', CUT, { isKnown: true }), seen('replicas disagree', CUT)],

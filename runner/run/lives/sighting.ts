@@ -10,10 +10,20 @@ import { decisiveFindings } from '../../analysis/results.js';
 import { runFindings } from '../../store/run-findings.js';
 import type { Plan, StoredResults } from '../../store/schema.js';
 import type { Course } from './course.js';
-import { harmsDisks, suspectOf } from './suspect.js';
+import { diskRoleIn, suspectOf, type DiskRole } from './suspect.js';
 
-/** Once the replicas of a system have diverged, it may show any of these. */
-const DIVERGENCE: readonly string[] = [LOST, KEY_CAME_BACK, 'replicas-disagree', 'two-leaders', 'reused-term'];
+/** These show that the state of a system is wrong, and not just an answer. */
+const DIVERGENCE: ReadonlySet<string> = new Set([
+  LOST,
+  KEY_CAME_BACK,
+  'lost-update',
+  'stale-cas',
+  'fork',
+  'incompatible-order',
+  'replicas-disagree',
+  'two-leaders',
+  'reused-term',
+]);
 
 /** A node has failed or the system is stuck, its state has gone wrong for good, or an answer was wrong. */
 type Nature = 'failure' | 'divergence' | 'answer';
@@ -22,12 +32,14 @@ export interface Sighting {
   /** The name of the leading finding, and those of the others in the same life. */
   readonly name: string;
   readonly symptoms: readonly string[];
+  readonly kind: string;
   readonly isKnown: boolean;
   readonly nature: Nature;
   /** Set for an exit with no telling line, whose name says only how the node ended. */
   readonly isMute: boolean;
   /** The fault that has most likely led to it. Undefined if it came before all faults. */
   readonly fault: Circumstances | undefined;
+  readonly disk: DiskRole;
   /** The operation that showed it, if the load can do without that one. */
   readonly operation: string | undefined;
 }
@@ -37,8 +49,6 @@ export interface Circumstances {
   readonly nemesis: string;
   readonly sequence: string | undefined;
   readonly point: CrashPoint | undefined;
-  /** Whether that fault, or one before it in its round, could harm the disks of most nodes. */
-  readonly harmsDisk: boolean;
 }
 
 interface Evidence {
@@ -51,23 +61,23 @@ interface Evidence {
 
 /** Undefined unless the life is invalid. */
 export function sightingOf(evidence: Evidence): Sighting | undefined {
-  const { results, history, operations } = evidence;
+  const { plan, results, history, operations } = evidence;
   if (results.verdict !== 'invalid') return undefined;
-  const all = runFindings(results) ?? [];
   const isKnown = results.besidesKnown !== undefined;
-  const [name = results.headline, ...symptoms] = all
-    .filter(({ knownAs }) => isKnown || knownAs === undefined)
-    .map((finding) => finding.name);
+  const all = runFindings(results)?.filter(({ knownAs }) => isKnown || knownAs === undefined) ?? [];
+  const [name = results.headline, ...symptoms] = all.map((finding) => finding.name);
+  const kinds = all.map(({ kind }) => kind);
   const incident = leadingIncident(results, history);
   const operation = operationsAt(incident, history).find((f) => operations[f]?.optional === true);
-  const nature = natureOf(all[0]?.kind ?? '', incident);
   return {
     name,
     symptoms,
+    kind: kinds[0] ?? '',
     isKnown,
-    nature,
+    nature: natureOf(kinds, incident),
     isMute: isMute(results, history),
     fault: circumstancesOf(incident, evidence),
+    disk: diskRoleIn(incident, history, plan),
     operation,
   };
 }
@@ -78,8 +88,8 @@ function isMute(results: StoredResults, { recorded }: AnalyzedHistory): boolean 
   return exit !== undefined && exit.line === undefined;
 }
 
-function natureOf(kind: string, incident: Incident | undefined): Nature {
-  if (DIVERGENCE.includes(kind)) return 'divergence';
+function natureOf(kinds: readonly string[], incident: Incident | undefined): Nature {
+  if (incident?.lost !== undefined || kinds.some((kind) => DIVERGENCE.has(kind))) return 'divergence';
   return incident === undefined || incident.sign === 'failure' ? 'failure' : 'answer';
 }
 
@@ -88,13 +98,11 @@ function circumstancesOf(incident: Incident | undefined, evidence: Evidence): Ci
   const suspect = suspectOf(incident, history, plan);
   if (suspect === undefined) return undefined;
   const round = course.rounds.findLast(({ fromNs }) => fromNs <= suspect.from);
-  const ofRound = history.faults.filter(({ from }) => from >= (round?.fromNs ?? suspect.from) && from <= suspect.from);
   return {
     timeNs: suspect.from,
     nemesis: suspect.nemesis,
     sequence: round?.start.sequence,
     point: pointIn(suspect.details),
-    harmsDisk: ofRound.some((fault) => harmsDisks(fault, plan)),
   };
 }
 
@@ -104,28 +112,6 @@ function operationsAt(incident: Incident | undefined, history: AnalyzedHistory):
   const { time } = incident.at;
   const [first] = history.unknownOutcomes;
   return first !== undefined && first.invoke.time <= time ? [first.invoke.f] : [];
-}
-
-/**
- * Whether a sighting is another of the same bug. One bug shows under many faults and often under several names, so
- * faults tell two apart only where they are of a different nature.
- */
-export function isSameBug(earlier: Sighting, later: Sighting): boolean {
-  // What needs no fault shows under any, and what else was found beside it may have its own cause.
-  if (earlier.fault === undefined || later.fault === undefined) return earlier.name === later.name;
-  // A wrong answer that leaves no trace has nothing to do with a disk, even if it follows a power failure.
-  if (earlier.nature === 'answer' && earlier.name === later.name) return true;
-  const areFailures = earlier.nature === 'failure' && later.nature === 'failure';
-  // Nothing tells such an exit from the other.
-  if (areFailures && (earlier.isMute || later.isMute)) return true;
-  if (earlier.fault.harmsDisk !== later.fault.harmsDisk) return false;
-  if (namesOf(earlier).includes(later.name) || namesOf(later).includes(earlier.name)) return true;
-  const earlierFile = earlier.fault.point?.path;
-  const laterFile = later.fault.point?.path;
-  if (earlierFile !== undefined && laterFile !== undefined && earlierFile !== laterFile) return false;
-  if (earlier.nature === 'failure' || later.nature === 'failure') return false;
-  // A node that has lost data may give any wrong answer.
-  return earlier.fault.harmsDisk || (earlier.nature === 'divergence' && later.nature === 'divergence');
 }
 
 export function namesOf({ name, symptoms }: Sighting): readonly string[] {

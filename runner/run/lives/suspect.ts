@@ -1,12 +1,17 @@
-/** Picks the fault that has most likely led to the finding of a life. */
+/** Works out which faults may have led to the finding of a life. */
 import { changesData } from '../../../src/history/changes.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
+import type { Operation } from '../../../src/history/op.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import type { Incident } from '../../analysis/incident.js';
+import { placeOf, type Incident } from '../../analysis/incident.js';
 import type { Plan } from '../../store/schema.js';
+import { damageOf } from '../judge/power-damage.js';
 
 /** The faults with these needs take away or damage what a node has written. */
 const DISK_NEEDS: readonly string[] = ['power-loss', 'disk-damage', 'full-disk', 'slow-disk'];
+
+/** A write was lost just when most disks were harmed, some harm to a disk came before, or none that matters. */
+export type DiskRole = 'likely' | 'possible' | 'none';
 
 type Setting = Pick<Plan, 'nodes' | 'nemesisTraits'>;
 
@@ -20,17 +25,42 @@ export function suspectOf(
   history: AnalyzedHistory,
   plan: Setting,
 ): RecordedFault | undefined {
-  const wellNs = incident?.from.time ?? lastWriteNs(history);
-  const before = history.faults.filter((fault) => history.onsetOf(fault) <= (incident?.at.time ?? Infinity));
-  const since = before.filter(({ to }) => to >= wellNs);
+  const { before, since } = faultsAround(incident, history);
   const harmful = incident === undefined ? undefined : since.find((fault) => harmsDisks(fault, plan));
   return harmful ?? since[0] ?? before.at(-1);
 }
 
+export function diskRoleIn(incident: Incident | undefined, history: AnalyzedHistory, plan: Setting): DiskRole {
+  const { before, since } = faultsAround(incident, history);
+  const lost = incident?.lost;
+  if (lost !== undefined && since.some((fault) => harmsDisks(fault, plan) && mayHaveTaken(fault, lost, history)))
+    return 'likely';
+  // The others make up for what a few nodes have lost.
+  const mayBe = before.some((fault) => harmsDisks(fault, plan)) || since.some((fault) => isOfDisk(fault, plan));
+  return mayBe ? 'possible' : 'none';
+}
+
+/** False if a power failure has recorded what it took back, and none of that is as old as the write. */
+function mayHaveTaken({ startIndex }: RecordedFault, write: Operation, { powerCuts }: AnalyzedHistory): boolean {
+  const cuts = powerCuts.filter(({ fault }) => fault.startIndex === startIndex);
+  const damage = cuts.flatMap((cut) => damageOf(cut, placeOf(write).time));
+  return cuts.length === 0 || damage.some(({ isMinor }) => !isMinor);
+}
+
+/** The faults before an incident, and those among them since all was last well. */
+function faultsAround(incident: Incident | undefined, history: AnalyzedHistory) {
+  const wellNs = incident?.from.time ?? lastWriteNs(history);
+  const before = history.faults.filter((fault) => history.onsetOf(fault) <= (incident?.at.time ?? Infinity));
+  return { before, since: before.filter(({ to }) => to >= wellNs) };
+}
+
 /** Whether a fault could harm the disks of most nodes, which no protocol can make up for. */
-export function harmsDisks({ nemesis, targets }: RecordedFault, { nodes, nemesisTraits }: Setting): boolean {
-  const needs = nemesisTraits[nemesis]?.needs ?? [];
-  return 2 * targets.length > nodes && needs.some((need) => DISK_NEEDS.includes(need));
+function harmsDisks(fault: RecordedFault, plan: Setting): boolean {
+  return 2 * fault.targets.length > plan.nodes && isOfDisk(fault, plan);
+}
+
+function isOfDisk({ nemesis }: RecordedFault, { nemesisTraits }: Setting): boolean {
+  return nemesisTraits[nemesis]?.needs.some((need) => DISK_NEEDS.includes(need)) === true;
 }
 
 function lastWriteNs({ clients }: AnalyzedHistory): number {

@@ -1,0 +1,32 @@
+/**
+ * Judges whether sightings are of one bug. One bug shows under many faults and many names, so two sightings are told
+ * apart only by what the run has observed.
+ */
+import { namesOf, type Sighting } from './sighting.js';
+
+/** A write that takes effect twice comes from a retry, which replicas that have diverged do not explain. */
+const REPEATED = 'duplicate';
+
+/** Whether a sighting may be of the same bug as the `earlier` ones. */
+export function isSameBug(earlier: readonly Sighting[], later: Sighting): boolean {
+  // A life that goes on past a finding has it as a known one.
+  if (later.isKnown) return earlier.some((one) => namesOf(one).includes(later.name));
+  if (earlier[0]?.isKnown === true) return false;
+  const isOfDisk = earlier.some(({ disk }) => disk === 'likely');
+  if (later.disk === (isOfDisk ? 'none' : 'likely')) return false;
+  return earlier.some((one) => areAlike(one, later));
+}
+
+function areAlike(one: Sighting, other: Sighting): boolean {
+  if (one.name === other.name) return true;
+  // What needs no fault shows under any, and what else was found beside it may have its own cause.
+  if (one.fault === undefined || other.fault === undefined) return false;
+  if (namesOf(one).includes(other.name) || namesOf(other).includes(one.name)) return true;
+  const both = [one, other];
+  if (both.some(({ nature }) => nature === 'failure'))
+    return both.every(({ nature }) => nature === 'failure') && both.some(({ isMute }) => isMute);
+  const files = new Set(both.flatMap(({ fault }) => fault?.point?.path ?? []));
+  if (files.size > 1 || both.some(({ kind }) => kind === REPEATED)) return false;
+  // Replicas that have diverged may give any wrong answer.
+  return both.some(({ nature }) => nature === 'divergence');
+}
