@@ -11,6 +11,7 @@ import { defined } from './defined.js';
 import { clip, printable } from './text.js';
 import { logMessage } from './log-text.js';
 import { withShortPanic } from './panics.js';
+import { withRelativePaths } from './private-paths.js';
 
 /** How a program ends that has exceeded its own memory limit. */
 export const OUT_OF_MEMORY = 'out of memory';
@@ -135,7 +136,7 @@ function lastMessages(lines: readonly string[]): readonly string[] {
 }
 
 function quoted(line: string): string {
-  const whole = printable(hide(line));
+  const whole = printable(withRelativePaths(hide(line)));
   return clip(whole.length > MAX_LINE ? withShortPanic(whole) : whole, MAX_LINE).replace(/\.$/, '');
 }
 

@@ -7,6 +7,7 @@ const name = (quote: string): string => nameOf(crash(quote), NODES);
 
 it.each([
   ['[17] panic: index -1 of 8', '[4711] panic: index 120 of 95'],
+  ['open /var/tmp/faultline-run-k8OsCr/nodes/n1/data/7.log', 'open /tmp/faultline-run-dzcoPD/nodes/n2/data/9.log'],
   ['fault at 0xc000ab', 'fault at 0xffff'],
   ['east lost 10.0.0.2:4001', 'west lost 10.0.0.13:4002'],
   ['member 8e9e05c52164694d is gone', 'member a1b2c3d4e5f60718 is gone'],

@@ -1,6 +1,7 @@
 /** Gives each finding a name that is the same in every run. Suites and --known refer to findings by these names. */
 import type { Anomaly } from '../../src/plugin/checker.js';
 import { withShortPanic } from './panics.js';
+import { withRelativePaths } from './private-paths.js';
 
 type Nameable = Pick<Anomaly, 'kind' | 'title' | 'code' | 'quote'>;
 
@@ -47,8 +48,9 @@ function asKind(name: string): string {
 
 function steadyPart(line: string, nodes: readonly string[]): string {
   const longestFirst = nodes.toSorted((a, b) => b.length - a.length);
+  const short = withShortPanic(withRelativePaths(line)).replace(CUT_WORD, '');
   return longestFirst
-    .reduce((text, node) => text.replace(asWholeWords(node), BLANK), withShortPanic(line).replace(CUT_WORD, ''))
+    .reduce((text, node) => text.replace(asWholeWords(node), BLANK), short)
     .replace(NUMBER, (_, sourceLine?: string) => sourceLine ?? BLANK)
     .replaceAll(/\s+/g, ' ')
     .trim();

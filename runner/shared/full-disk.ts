@@ -2,9 +2,7 @@ import { accessSync, constants as access, statfsSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { FaultlineError, isUsageError, messageOf } from '../../src/errors.js';
-
-/** How the name of a run's private folder begins. */
-export const PRIVATE_PREFIX = 'faultline-run-';
+import { PRIVATE_PREFIX } from './private-paths.js';
 
 const CODE = 'disk-full';
 /** Many file systems refuse writes before their last block is gone. */

@@ -7,7 +7,7 @@ import { homedir, hostname, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { FaultlineError, messageOf } from '../../src/errors.js';
-import { PRIVATE_PREFIX } from '../shared/full-disk.js';
+import { PRIVATE_PREFIX } from '../shared/private-paths.js';
 import { isInside } from '../shared/paths.js';
 import { readStored } from './stored-json.js';
 
