@@ -170,6 +170,12 @@ export function crashesAtPoints({ sequence }: Pick<Round, 'sequence'>): boolean 
   return sequence === CRASH_POINTS;
 }
 
+/** Whether a round needs the layer through which faultline sees the file operations of a program. */
+export function watchesFiles(round: Pick<Round, 'sequence' | 'steps'>): boolean {
+  const points = round.steps.flatMap(({ from, to }) => [from, to]);
+  return crashesAtPoints(round) || points.some((when) => when?.after === 'file-operation');
+}
+
 /** Whether a round of points lets their operations fail. */
 export function failsAtPoints(round: Pick<Round, 'sequence' | 'steps'>): boolean {
   return crashesAtPoints(round) && round.steps[0]?.fault === FILE_ERROR;

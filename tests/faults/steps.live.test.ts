@@ -13,12 +13,7 @@ const MOST = 60;
 async function play(options: Partial<TestOptions>, steps: Step[]) {
   const { families: _families, ...plan } = planRun({ rate: 100, time: 90_000, ...options }, 1, 0);
   const rounds = [{ sequence: 'own', steps, calm: 0 }];
-  // This gives the nodes the layer that watches their files, if they can have it.
-  const layer = plan.links === 'packets' && ({ watchesReads: true } as const);
-  const { ops, results } = await runInMemory(
-    { ...plan, ...layer, rounds, playsOnce: true },
-    new AbortController().signal,
-  );
+  const { ops, results } = await runInMemory({ ...plan, rounds, playsOnce: true }, new AbortController().signal);
   const kill = ops.find(({ process, type }) => process === 'nemesis/kill' && type === 'info');
   const stop = ops.find(({ process, type, f }) => process === 'nemesis/kill' && type === 'info' && f === 'stop');
   return { results, kill: kill?.value, stop: stop?.value, cue: ops.find(({ f }) => f === 'trigger')?.value };

@@ -23,7 +23,7 @@ import { defined } from '../../shared/defined.js';
 import { mentioningJobs } from '../../shared/jobs.js';
 import { learnSecretsOfNodes } from '../../shared/node-secrets.js';
 import { listedKinds } from '../../store/fault-names.js';
-import { crashesAtPoints } from '../../store/rounds.js';
+import { watchesFiles } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { sparesFullDisk, type SparedKind, type TargetTraits } from '../target-traits.js';
@@ -184,8 +184,8 @@ export async function provision(plan: Plan, parts: RunParts, sinks: RunSinks, si
 export function requestedNeeds(plan: Plan, parts: RunParts): readonly Capability[] {
   const needs = clusterNeeds(plan, parts);
   const namesErrors = listedKinds(plan.paces?.['disk'])?.includes(FILE_ERROR_KIND) === true;
-  const watchesFiles = plan.watchesReads === true || namesErrors || plan.rounds?.some(crashesAtPoints) === true;
-  if (watchesFiles) return [...new Set([...needs, 'power-loss' as const])];
+  const needsLayer = plan.watchesReads === true || namesErrors || plan.rounds?.some(watchesFiles) === true;
+  if (needsLayer) return [...new Set([...needs, 'power-loss' as const])];
   return needs.filter((need) => need !== 'power-loss' || parts.skipsLayer !== true);
 }
 
