@@ -36,9 +36,12 @@ export function bundleCommand(context: CliContext, done: (code: number) => void)
     .argument('[run]', 'the folder of a stored run', 'results/latest')
     .action(async (path: string, flags: Record<string, unknown>) => {
       const folder = RunFolder.open(realpathSync(RunFolder.open(path).dir));
-      const { suite, seed } = folder.fullPlan();
+      const { suite, seed, life } = folder.fullPlan();
+      // The lives of a run share its seed.
+      const suffix = life === undefined || life.number === 1 ? '' : `-life-${life.number}`;
+      const name = `${suite.replace(/[^\w.-]/g, '-')}-${seed}${suffix}.zip`;
       const options = parseFlags(OPTIONS, flags);
-      const { out = `${suite.replace(/[^\w.-]/g, '-')}-${seed}.zip`, asIs = false, sources = false } = options;
+      const { out = name, asIs = false, sources = false } = options;
       if (!out.endsWith('.zip')) throw usageError(`--out ${out}: a bundle is a zip archive`, 'End its name in .zip.');
       if (existsSync(out)) throw usageError(`${out} already exists`, 'Choose another name with --out.');
       if (!folder.has(FILES.results))

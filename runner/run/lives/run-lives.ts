@@ -101,7 +101,8 @@ class Series {
   #planAfter(plan: StoredPlan, { life, course, finding }: Ended): StoredPlan | undefined {
     if (finding === undefined || life.results.interrupted || !isCutShort(plan, course)) return undefined;
     const detour = nextDetour(finding.sightings, finding.detours);
-    const isBlocked = detour === undefined && finding.sightings.length > 1;
+    // A life that has played some rounds leaves the next one less to do.
+    const isBlocked = detour === undefined && finding.sightings.length > 1 && course.rounds.length <= 1;
     const reason = isBlocked
       ? `no life got past the finding "${finding.sightings[0].name}"`
       : this.#limit(plan, course);

@@ -71,7 +71,8 @@ export function sightingOf(evidence: Evidence): Sighting | undefined {
   const operation = operationsAt(incident, history).find((f) => operations[f]?.optional === true);
   return {
     name,
-    symptoms,
+    // What a life goes on past may be several bugs.
+    symptoms: isKnown ? [] : symptoms,
     kind: kinds[0] ?? '',
     isKnown,
     nature: natureOf(kinds, incident),
