@@ -7,7 +7,7 @@ import { BUDGET_SHARE, type FamilyRule } from '../../../runner/run/plan/family.j
 import type { RunShape } from '../../../runner/run/plan/run-shape.js';
 import { MIN_ROUNDS, ROUND_MS } from '../../../runner/run/plan/schedule.js';
 import { EXTENSION } from '../../../runner/run/record/catch-up.js';
-import { SLOWEST_RECOVERIES } from '../../../runner/run/record/patience.js';
+import { LAST_RECOVERIES, SLOWEST_RECOVERIES } from '../../../runner/run/record/patience.js';
 import { LEAST_SPARE, MOST_STALLED, MOST_WAITING } from '../../../runner/run/record/overload-watch.js';
 import { formatDuration, showCount } from '../../../runner/shared/text.js';
 import { COMPLETE_LIMIT_MS, ELECTIONS_TO_RECOVER, LONG_LOAD_MS, QUIET_MS } from '../../../runner/store/timing.js';
@@ -102,7 +102,8 @@ function recoveryBlocks(): Blocks {
     'Once the faults are healed, every client must succeed within the _liveness bound_. You can state it with ' +
       '`--liveness-bound`, with `recoveryMs` in an adapter or with `settleMs` in a test file, and some known ' +
       `databases state their own. Otherwise it is at least ${formatDuration(PATIENCE_MS)}, and ` +
-      `${SLOWEST_RECOVERIES} times as long as the slowest recovery during the load. A node then also gets ` +
+      `${SLOWEST_RECOVERIES} times as long as the slowest recovery during the load. If the load has already waited ` +
+      `that long in vain, the factor falls to ${LAST_RECOVERIES}. Without a stated bound, a node also gets ` +
       `${formatDuration(PATIENCE_MS)} to start, unless its adapter has \`startMs\`.`,
     `Simulations and the systems that faultline sets up itself get ${formatDuration(recoveryLimitMs({}))}, or ` +
       `${ELECTIONS_TO_RECOVER} times as long as a failover if that is more. So does a system in which some clients ` +

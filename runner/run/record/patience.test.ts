@@ -12,6 +12,7 @@ function noteAfter(script: string) {
     const event =
       f === undefined ? { process: 'nemesis/kill', type: 'invoke', f: type } : { process: 0, type, f, node };
     if (type === 'settle') patience.settle();
+    else if (type === 'stuck') patience.runOut();
     else patience.observe({ index: 0, time, value: null, ...event } as Op);
   }
   return patience.note;
@@ -32,6 +33,7 @@ it.each([
     `${DOWN}; 55 ok write n1; 60 start; 61 invoke write n1; 62 stop; 70 ok write n1`,
     { ms: 900_000, slowestRecoveryMs: 45_000 },
   ],
+  ['a wait in vain', `${DOWN}; 55 ok write n1; 999 stuck`, { ms: 180_000, slowestRecoveryMs: 45_000 }],
   ['a time without calls', '0 start; 10 stop; 50 invoke write n1; 51 ok write n1', { ms: 120_000 }],
   ['an outage during the next fault', `${DOWN}; 11 start; 55 ok write n1`, { ms: 120_000 }],
   ['a slow call after the recovery', `${DOWN}; 11 ok write n1; 12 invoke write n1; 40 ok write n1`, { ms: 120_000 }],

@@ -6,6 +6,8 @@ import type { PatienceNote } from '../../store/wait-notes.js';
 
 /** A system gets this many times as long as its slowest recovery so far. */
 export const SLOWEST_RECOVERIES = 20;
+/** After it has used up that time during the load, the last phases give it only this many more. */
+export const LAST_RECOVERIES = 4;
 
 /**
  * Decides how long to wait for a system for which nobody has stated a limit. A limit of faultline's own proves nothing
@@ -56,6 +58,13 @@ export class Patience {
     this.#isSettled = true;
   }
 
+  /** Notes that the system has stayed stuck for all of its time. Healing may still free it, so it gets some more. */
+  runOut(): void {
+    this.settle();
+    const ms = Math.max(this.leastMs, inWholeSeconds(LAST_RECOVERIES * (this.#note.slowestRecoveryMs ?? 0)));
+    if (ms < this.#note.ms) this.#change({ ...this.#note, ms });
+  }
+
   #observeCall(op: Op): void {
     if (isLongReader(op)) return;
     const sort = `${op.node} ${changesData(op)}`;
@@ -71,7 +80,7 @@ export class Patience {
   #measure(recoveryMs: number): void {
     const { ms, slowestRecoveryMs = this.leastMs / SLOWEST_RECOVERIES } = this.#note;
     if (recoveryMs <= slowestRecoveryMs) return;
-    const longerMs = 1000 * Math.ceil((SLOWEST_RECOVERIES * recoveryMs) / 1000);
+    const longerMs = inWholeSeconds(SLOWEST_RECOVERIES * recoveryMs);
     this.#change({ ms: this.#isSettled ? ms : longerMs, slowestRecoveryMs: recoveryMs });
   }
 
@@ -79,4 +88,8 @@ export class Patience {
     this.#note = note;
     this.onChange(note);
   }
+}
+
+function inWholeSeconds(ms: number): number {
+  return 1000 * Math.ceil(ms / 1000);
 }

@@ -92,8 +92,10 @@ export class Recovery {
     const leftMs = (): number => recording.livenessBoundMs - timer.msSince(hasHung ? restartNs : endNs);
     let isUnstuck = await timer.until(isFree, leftMs());
     while (!isUnstuck && leftMs() > 0) isUnstuck = await timer.until(isFree, leftMs());
-    if (!isUnstuck) recording.recorder.note('runner', NOT_RECOVERED, null);
-    return isUnstuck;
+    if (isUnstuck) return true;
+    recording.recorder.note('runner', NOT_RECOVERED, null);
+    patience?.runOut();
+    return false;
   }
 
   /** A simulated seed must keep its history, and an application's load decides for itself when to go on. */
