@@ -123,7 +123,8 @@ class Suspect {
       odd: asRecorded ? [] : this.#nearestFirst(oddOutcomesIn(table)),
       missing: asRecorded ? [] : missingResultDoubts(table, isOwnModel, this.#blamed),
       mayBeKeyed: !asRecorded && !hasFixedValues,
-      mayStartFilled: init === undefined && !isOwnModel,
+      // The checker of a bank takes its start from the history.
+      mayStartFilled: init === undefined && !isOwnModel && !model.startsWith('bank'),
       hasFixedStart: hasFixedValues,
     });
   }
@@ -139,7 +140,7 @@ class Suspect {
     return [
       ...(isOfRun ? keyGuesses(sample) : []),
       ...starts.filter((guess) => ownModel === undefined || !startsAlike(ownModel, guess.init?.value, init?.value)),
-      ...otherModels(sample, model),
+      ...otherModels(sample, model, this.#findings),
     ];
   }
 

@@ -21,15 +21,15 @@ export class Writes {
   /** The index of the event that first acknowledged one. */
   readonly firstEnd: number;
   readonly all: readonly Access[];
-  readonly #byValue: ReadonlyMap<string, readonly Access[]>;
+  #byValue: ReadonlyMap<string, readonly Access[]> | undefined;
 
   constructor(accesses: readonly Access[]) {
     this.all = accesses.filter(isWrite);
     this.firstEnd = this.all.reduce((first, { type, end }) => (type === 'ok' ? Math.min(first, end) : first), Infinity);
-    this.#byValue = groupBy(this.all, ({ argument }) => canonical(argument));
   }
 
   of(value: unknown): readonly Access[] {
+    this.#byValue ??= groupBy(this.all, ({ argument }) => canonical(argument));
     return this.#byValue.get(canonical(value)) ?? [];
   }
 

@@ -88,8 +88,13 @@ function startOf(value: unknown, model: string): string {
 }
 
 /** A weaker model excuses a real bug too, so each needs a sign in the history that it was meant. */
-export function otherModels(sample: readonly Operation[], model: string): readonly Guess[] {
-  if (model === 'bank') return [{ question: 'May an account be overdrawn?', model: 'bank-with-overdraft' }];
+export function otherModels(
+  sample: readonly Operation[],
+  model: string,
+  findings: readonly Anomaly[],
+): readonly Guess[] {
+  if (model === 'bank' && findings.every(({ kind }) => kind === 'negative-balance'))
+    return [{ question: 'May an account be overdrawn?', model: 'bank-with-overdraft' }];
   if (model.endsWith('mutex')) return otherLocks(sample, model);
   return otherQueues(sample, model);
 }

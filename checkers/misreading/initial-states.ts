@@ -26,10 +26,19 @@ export function initialStates(model: string, operations: readonly Operation[]): 
   return [...common.slice(0, MAX_STATES), ...ofEachKey];
 }
 
+type Starts = ReadonlyMap<unknown, Surplus>;
+
+/** Several guesses ask about the same sample. */
+const knownStarts = new WeakMap<readonly Operation[], Map<string, Starts>>();
+
 /**
  * How each key may have begun. Unless the history as a whole shows old data, that can only be the model's own state.
  */
-export function startsByKey(model: string, operations: readonly Operation[]): ReadonlyMap<unknown, Surplus> {
+export function startsByKey(model: string, operations: readonly Operation[]): Starts {
+  return knownStarts.getOrInsert(operations, new Map()).getOrInsertComputed(model, () => startsOf(model, operations));
+}
+
+function startsOf(model: string, operations: readonly Operation[]): Starts {
   const all = operations.flatMap((operation) => accessesOf(operation, model));
   const keys = [...groupBy(all, ({ key }) => key)].map(([key, accesses]) => {
     const writes = new Writes(accesses);
