@@ -1,5 +1,5 @@
 /** What a life has played, as its notes tell it. */
-import { phaseStart, roundEndNote, roundStartNote } from '../../../src/history/notes.js';
+import { isRunnerNote, NOT_RECOVERED, phaseStart, roundEndNote, roundStartNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
@@ -17,7 +17,7 @@ export interface PlayedRound {
 }
 
 export interface Course {
-  /** When the load began, and how long it lasted. */
+  /** When the load began, and how long it lasted without a wait in vain at its end. */
   readonly startMs: number;
   readonly loadMs: number;
   readonly rounds: readonly PlayedRound[];
@@ -26,7 +26,7 @@ export interface Course {
 export function courseOf(plan: Pick<Plan, 'rounds'>, notes: readonly Op[]): Course {
   const lastNs = notes.at(-1)?.time ?? 0;
   const startNs = phaseStart(notes, 'load')?.time ?? lastNs;
-  const endNs = (phaseStart(notes, 'heal') ?? phaseStart(notes, 'final'))?.time ?? lastNs;
+  const endNs = (stuckFrom(notes) ?? phaseStart(notes, 'heal') ?? phaseStart(notes, 'final'))?.time ?? lastNs;
   const starts = notes.filter((op) => roundStartNote(op) !== undefined);
   const ends = notes.flatMap((op) => roundEndNote(op) ?? []);
   const rounds = starts.map(({ time, value }, i): PlayedRound => {
@@ -35,6 +35,12 @@ export function courseOf(plan: Pick<Plan, 'rounds'>, notes: readonly Op[]): Cour
     return { start, end: ends[i], planned: plan.rounds?.[start.planned ?? -1], fromNs: time, ms };
   });
   return { startMs: startNs / NS_PER_MS, loadMs: (endNs - startNs) / NS_PER_MS, rounds };
+}
+
+/** The end of the round that has left the system stuck. The wait after it has tested nothing. */
+function stuckFrom(notes: readonly Op[]): Op | undefined {
+  const isStuck = notes.some((op) => isRunnerNote(op, NOT_RECOVERED));
+  return isStuck ? notes.findLast((op) => roundEndNote(op) !== undefined) : undefined;
 }
 
 /** Drops the rounds that began after the system had gone wrong. They have tested nothing, and are still owed. */

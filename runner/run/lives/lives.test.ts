@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { NOT_RECOVERED } from '../../../src/history/notes.js';
+import type { Op } from '../../../src/history/op.js';
 import { planRun } from '../../../tests/support/implied-target.js';
 import type { Round } from '../../store/rounds.js';
 import { youngLivesOf } from '../../store/young-lives.js';
 import { dryRun } from '../record/testing/dry-run.js';
-import type { Course } from './course.js';
+import { courseOf, type Course } from './course.js';
 import { nextDetour, withDetour, type Detour } from './detours.js';
 import { Findings } from './findings.js';
 import { isCutShort, restOf, youngPlan } from './next-plan.js';
@@ -117,6 +119,17 @@ describe('the plan of the next life', async () => {
     expect(isCutShort(plan, course)).toBe(true);
     const rounds = course.rounds.map((round) => ({ ...round, fromNs: 58e9 }));
     expect(isCutShort(plan, { ...course, rounds })).toBe(false);
+  });
+
+  it('gets the time that the last one spent waiting for a stuck system', () => {
+    const note = (second: number, f: string, value: unknown) =>
+      ({ index: second, time: second * 1e9, process: 'runner', type: 'info', f, value }) as Op;
+    const [{ start, end }] = course.rounds as [Course['rounds'][number]];
+    const notes = [note(1, 'phase', 'load'), note(2, 'round', start), note(11, 'round-end', end)];
+    const heal = note(601, 'phase', 'heal');
+    expect(isCutShort(plan, courseOf(plan, [...notes, heal]))).toBe(false);
+    const stuck = courseOf(plan, [...notes, note(600, NOT_RECOVERED, null), heal]);
+    expect([stuck.loadMs, isCutShort(plan, stuck)]).toEqual([10_000, true]);
   });
 
   it('owes what has not been played, in the time that is left', async () => {
