@@ -79,7 +79,7 @@ export function describeExit(exit: UnexpectedExit, rule: CrashRule = {}): ExitNo
   return { ...note, isCrash: true, mayBeDeliberate: true, ...pleaOf({ reason, own }) };
 }
 
-/** The last line of a program that has yet to serve is about its start, and so names a crash that no other line does. */
+/** The last line of a program that has yet to serve is about its start, so it can name the crash. */
 export function describeExitAtStart(exit: UnexpectedExit, rule: CrashRule = {}): ExitNote {
   const usual = describeExit(exit, rule);
   if (!usual.isCrash || usual.how === OUT_OF_MEMORY || rule.wasQuiet === true) return usual;

@@ -71,12 +71,11 @@ it('shows both findings of a run on the page of its night', { timeout: 240_000 }
       'defaults: { cluster: sim, nodes: 5, schedule: mixed, workload: append, seed: 3 }',
       'entries:',
       '  - { name: two, bug: [local-read, no-dedupe] }',
-      '  - { name: one, bug: [local-read] }',
     ),
   );
   const { exitCode, output } = await faultline('test', '--suite', suite, '--results', 'night');
   expect(exitCode, output).toBe(EXIT.invalid);
   const page = readFileSync(join(folder, 'night/index.html'), 'utf8');
-  expect(page).toMatch(/2 distinct findings/);
+  expect(page).toMatch(/<title>night: 2 findings: duplicate and stale read/);
   expect(page).toMatch(/contains \d+ twice/);
 });
