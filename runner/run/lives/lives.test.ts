@@ -88,9 +88,9 @@ describe('the detours around a finding', () => {
     ]);
   });
 
-  it('leave out one file after the other', () => {
-    const sightings = ['a', 'a', 'b'].map((path) => seen('stuck', at(path)));
-    expect(detours(...sightings)).toEqual([undefined, 'file a', 'file b']);
+  it('leave out one file after the other, and at the third their fault', () => {
+    const sightings = ['a', 'a', 'b', 'c'].map((path) => seen('stuck', at(path)));
+    expect(detours(...sightings)).toEqual([undefined, 'file a', 'file b', 'fault power']);
   });
 
   it('begin at once if it needs no fault', () => {
