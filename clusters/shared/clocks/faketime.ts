@@ -13,6 +13,16 @@ const LIBRARY = 'libfaketimeMT.so.1';
  */
 const LEFT_ALONE: ReadonlySet<string> = new Set(['clock_nanosleep', 'timer_settime', 'timerfd_settime']);
 
+/**
+ * libfaketime 0.9.10 reads the clock under a mutex of its own. If a program forks while another thread holds that, the
+ * child hangs at its first look at the clock. glibc's lock on its list of streams does the same job, and `fork` takes
+ * and releases it. Reading the file with the offset needs that lock anyway.
+ */
+const FORK_SAFE: ReadonlyMap<string, string> = new Map([
+  ['pthread_mutex_lock', '_IO_list_lock'],
+  ['pthread_mutex_unlock', '_IO_list_unlock'],
+]);
+
 /** Limits clock faults to libc unless the processor is x86-64, the only one whose vDSO can be replaced. */
 export function clockSupportOn(architecture: string, support: Support): Support {
   if (!support.ok || ['x64', 'amd64', 'x86_64'].includes(architecture)) return support;
@@ -50,24 +60,34 @@ function isElf64(file: Buffer): boolean {
 }
 
 /**
- * Writes a copy of libfaketime that leaves monotonic sleeps and timers alone. Throws FaultlineError `no-clock` for an
- * unsupported architecture, or a file system error.
+ * Writes a copy of libfaketime that leaves monotonic sleeps and timers alone, and survives a fork. Throws
+ * FaultlineError `no-clock` for an unsupported architecture, or a file system error.
  */
 export function copyFaketime(library: string, to: string): void {
-  writeFileSync(to, withoutFunctions(readFileSync(library), LEFT_ALONE), { mode: 0o755 });
+  const copy = readFileSync(library);
+  const symbols = dynamicSymbols(copy);
+  // The dynamic linker skips a symbol whose value is zero, and uses that of the next library.
+  for (const { at, name } of symbols) if (LEFT_ALONE.has(name)) copy.writeBigUInt64LE(0n, at + 8);
+  // A build that creates further mutexes may rely on their kind.
+  if (!symbols.some(({ name }) => name === 'pthread_mutex_init'))
+    for (const { nameAt, name } of symbols) if (FORK_SAFE.has(name)) copy.write(`${FORK_SAFE.get(name)}\0`, nameAt);
+  writeFileSync(to, copy, { mode: 0o755 });
 }
 
 const SECTION_BYTES = 64;
 const SYMBOL_BYTES = 24;
 const DYNAMIC_SYMBOLS = 11;
 
-/**
- * Hides functions in a shared library by zeroing their symbol values. The dynamic linker skips such symbols and uses
- * those of the next library. Throws FaultlineError `no-clock` unless the file is 64-bit little-endian ELF (elf(5)).
- */
-function withoutFunctions(library: Buffer, names: ReadonlySet<string>): Buffer {
+/** A symbol of a shared library, with the positions of its entry and of its name. */
+interface DynamicSymbol {
+  readonly name: string;
+  readonly at: number;
+  readonly nameAt: number;
+}
+
+/** Throws FaultlineError `no-clock` unless the file is 64-bit little-endian ELF (elf(5)). */
+function dynamicSymbols(library: Buffer): readonly DynamicSymbol[] {
   if (!isElf64(library)) throw new FaultlineError('no-clock', 'libfaketime is not a 64-bit little-endian library');
-  const changed = Buffer.from(library);
   const headers = Number(library.readBigUInt64LE(40));
   const section = (
     i: number,
@@ -85,11 +105,11 @@ function withoutFunctions(library: Buffer, names: ReadonlySet<string>): Buffer {
   );
   if (symbols === undefined) throw new FaultlineError('no-clock', 'libfaketime has no symbol table');
   const { from: texts } = section(symbols.link);
-  for (let at = symbols.from; at < symbols.from + symbols.bytes; at += SYMBOL_BYTES) {
-    const name = texts + library.readUInt32LE(at);
-    if (names.has(library.toString('latin1', name, library.indexOf(0, name)))) changed.writeBigUInt64LE(0n, at + 8);
-  }
-  return changed;
+  return Array.from({ length: symbols.bytes / SYMBOL_BYTES }, (_, i) => {
+    const at = symbols.from + i * SYMBOL_BYTES;
+    const nameAt = texts + library.readUInt32LE(at);
+    return { name: library.toString('latin1', nameAt, library.indexOf(0, nameAt)), at, nameAt };
+  });
 }
 
 /**
