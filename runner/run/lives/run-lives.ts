@@ -130,7 +130,9 @@ class Series {
     const isNew = finding?.example === life;
     if (isNew) await this.stored.show(life);
     const detour = finding?.detours.at(-1);
-    const again = isNew ? '' : `Life ${this.#tally.count} showed "${finding?.sightings[0].name}" again. `;
+    const [first, latest] = [finding?.sightings[0].name, finding?.sightings.at(-1)?.name];
+    const shown = first === latest ? `"${first}" again` : `"${latest}", which may have the same cause as "${first}"`;
+    const again = isNew ? '' : `Life ${this.#tally.count} showed ${shown}. `;
     const past = detour === undefined ? '' : ` It ${detourText(detour, 'does')}.`;
     const goal = `Life ${this.#tally.count + 1} starts on empty data, to look for other bugs.${past}`;
     const hint = this.#tally.count === 1 ? ' To stop at the first finding, use --fail-fast.' : '';

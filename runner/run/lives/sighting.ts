@@ -12,7 +12,7 @@ import type { Plan, StoredResults } from '../../store/schema.js';
 import type { Course } from './course.js';
 import { diskRoleIn, suspectOf, type DiskRole } from './suspect.js';
 
-/** These show that the state of a system is wrong, and not just an answer. */
+/** These show that the data of a system is wrong, and not just an answer or a claim to lead. */
 const DIVERGENCE: ReadonlySet<string> = new Set([
   LOST,
   KEY_CAME_BACK,
@@ -21,11 +21,9 @@ const DIVERGENCE: ReadonlySet<string> = new Set([
   'fork',
   'incompatible-order',
   'replicas-disagree',
-  'two-leaders',
-  'reused-term',
 ]);
 
-/** A node has failed or the system is stuck, its state has gone wrong for good, or an answer was wrong. */
+/** A node has failed or the system is stuck, its data has gone wrong for good, or an answer or claim was wrong. */
 type Nature = 'failure' | 'divergence' | 'answer';
 
 export interface Sighting {

@@ -26,6 +26,8 @@ export function suspectOf(
   plan: Setting,
 ): RecordedFault | undefined {
   const { before, since } = faultsAround(incident, history);
+  // The first of two claims to lead was right, however long ago it was made.
+  if (incident?.sign === 'claim') return before.at(-1);
   const harmful = incident === undefined ? undefined : since.find((fault) => harmsDisks(fault, plan));
   return harmful ?? since[0] ?? before.at(-1);
 }
