@@ -17,6 +17,7 @@ const at = (path: string): Circumstances => ({
   ...POWER,
   point: { phase: 'serving', side: 'after', step: 'write', path },
 });
+const CLAIM = { nature: 'claim' } as const;
 const UNSYNCED = { disk: 'likely' } as const;
 
 function seen(name: string, fault?: Circumstances, more: Partial<Sighting> = {}): Sighting {
@@ -50,6 +51,7 @@ describe('the findings of several lives', () => {
     ['a wrong answer beside replicas that have diverged', seen('stale read', CUT), seen('lost write', CUT)],
     ['a loss that a power failure only accompanied', seen('lost write', CUT), seen('lost write', POWER)],
     ['any wrong answer after lost data', seen('lost write', POWER, UNSYNCED), seen('stale read', POWER)],
+    ['two sorts of wrong claim to lead', seen('two leaders', CUT, CLAIM), seen('reused term', CUT, CLAIM)],
     ['names that came together', seen('lost write', CUT, { symptoms: ['stuck'] }), seen('stuck', CUT)],
     ['what needs no fault, under a fault', seen('stale read'), seen('stale read', POWER)],
     ['a finding that a life went on past', seen('stale read'), seen('stale read', CUT, { isKnown: true })],
@@ -61,6 +63,7 @@ describe('the findings of several lives', () => {
     ['two wrong answers that leave the state intact', seen('stale read', CUT), seen('aborted write seen', CUT)],
     ['a loss and a write that took effect twice', seen('lost write', CUT), seen('duplicate', CUT)],
     ['what needs no fault, and another name', seen('stale read'), seen('lost write', CUT)],
+    ['a wrong claim to lead and a stale read', seen('two leaders', CUT, CLAIM), seen('stale read', CUT)],
     ['a failure and a loss', seen('stuck', POWER), seen('lost write', POWER)],
     ['two names at two files', seen('lost write', at('log')), seen('resurrected key', at('table'))],
     ['a new finding after a known one', seen('lost write', CUT, { isKnown: true }), seen('replicas disagree', CUT)],

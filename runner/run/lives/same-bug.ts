@@ -23,6 +23,7 @@ function areAlike(one: Sighting, other: Sighting): boolean {
   if (one.fault === undefined || other.fault === undefined) return false;
   if (namesOf(one).includes(other.name) || namesOf(other).includes(one.name)) return true;
   const both = [one, other];
+  if (both.every(({ nature }) => nature === 'claim')) return true;
   if (both.some(({ nature }) => nature === 'failure'))
     return both.every(({ nature }) => nature === 'failure') && both.some(({ isMute }) => isMute);
   const files = new Set(both.flatMap(({ fault }) => fault?.point?.path ?? []));

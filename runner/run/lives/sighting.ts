@@ -23,8 +23,8 @@ const DIVERGENCE: ReadonlySet<string> = new Set([
   'replicas-disagree',
 ]);
 
-/** A node has failed or the system is stuck, its data has gone wrong for good, or an answer or claim was wrong. */
-type Nature = 'failure' | 'divergence' | 'answer';
+/** A node has failed or the system is stuck, its data has gone wrong, or just an answer or a claim to lead was. */
+type Nature = 'divergence' | Incident['sign'];
 
 export interface Sighting {
   /** The name of the leading finding, and those of the others in the same life. */
@@ -89,7 +89,7 @@ function isMute(results: StoredResults, { recorded }: AnalyzedHistory): boolean 
 
 function natureOf(kinds: readonly string[], incident: Incident | undefined): Nature {
   if (incident?.lost !== undefined || kinds.some((kind) => DIVERGENCE.has(kind))) return 'divergence';
-  return incident === undefined || incident.sign === 'failure' ? 'failure' : 'answer';
+  return incident?.sign ?? 'failure';
 }
 
 function circumstancesOf(incident: Incident | undefined, evidence: Evidence): Circumstances | undefined {
