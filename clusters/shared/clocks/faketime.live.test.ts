@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { realClock } from '../../../src/internal.js';
 import { findFaketime } from './faketime.js';
 import { forgetFaketime, NodeClock } from './node-clock.js';
@@ -34,8 +34,9 @@ it.skipIf(!python || library === undefined)(
     await clock.set({ offsetMs: 3_600_000 });
     const program = execa(python, ['-c', PROGRAM], { env: clock.environment, detached: true });
     const pid = program.pid as number;
+    // A child that hangs has blocked all signals but this one.
+    onTestFailed(() => void process.kill(-pid, 'SIGKILL'));
     onTestFinished(() => {
-      if (program.exitCode === null) process.kill(-pid, 'SIGKILL');
       clock.direct.close();
       forgetFaketime(pid);
       rmSync(folder, { recursive: true });
