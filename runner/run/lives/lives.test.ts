@@ -64,6 +64,11 @@ describe('the findings of several lives', () => {
     ['a loss and a write that took effect twice', seen('lost write', CUT), seen('duplicate', CUT)],
     ['what needs no fault, and another name', seen('stale read'), seen('lost write', CUT)],
     ['a wrong claim to lead and a stale read', seen('two leaders', CUT, CLAIM), seen('stale read', CUT)],
+    [
+      'a crash that has come with a loss, and then without one',
+      seen('lost write', at('log'), { symptoms: ['no manifest'] }),
+      seen('no manifest', at('manifest'), { kind: 'crash', nature: 'failure' }),
+    ],
     ['a failure and a loss', seen('stuck', POWER), seen('lost write', POWER)],
     ['two names at two files', seen('lost write', at('log')), seen('resurrected key', at('table'))],
     ['a new finding after a known one', seen('lost write', CUT, { isKnown: true }), seen('replicas disagree', CUT)],

@@ -6,6 +6,7 @@ import { namesOf, type Sighting } from './sighting.js';
 
 /** A write that takes effect twice comes from a retry, which replicas that have diverged do not explain. */
 const REPEATED = 'duplicate';
+const STUCK = 'stuck';
 
 /** Whether a sighting may be of the same bug as the `earlier` ones. */
 export function isSameBug(earlier: readonly Sighting[], later: Sighting): boolean {
@@ -21,11 +22,14 @@ function areAlike(one: Sighting, other: Sighting): boolean {
   if (one.name === other.name) return true;
   // What needs no fault shows under any, and what else was found beside it may have its own cause.
   if (one.fault === undefined || other.fault === undefined) return false;
-  if (namesOf(one).includes(other.name) || namesOf(other).includes(one.name)) return true;
   const both = [one, other];
+  const failures = both.filter(({ nature }) => nature === 'failure');
+  // Wrong data can leave a system stuck, but a crash that also comes without a wrong answer is a bug of its own.
+  if (failures.length === 1 && failures[0]?.kind !== STUCK) return false;
+  if (namesOf(one).includes(other.name) || namesOf(other).includes(one.name)) return true;
   if (both.every(({ nature }) => nature === 'claim')) return true;
-  if (both.some(({ nature }) => nature === 'failure'))
-    return both.every(({ nature }) => nature === 'failure') && both.some(({ isMute }) => isMute);
+  // Nothing tells an exit without a message from another failure.
+  if (failures.length > 0) return failures.length === 2 && failures.some(({ isMute }) => isMute);
   const files = new Set(both.flatMap(({ fault }) => fault?.point?.path ?? []));
   if (files.size > 1 || both.some(({ kind }) => kind === REPEATED)) return false;
   // Replicas that have diverged may give any wrong answer.

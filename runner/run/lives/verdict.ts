@@ -38,7 +38,7 @@ export function resultsOfRun(
       besidesKnown(last, totals.stopped)),
     ...(rounds && untested && { rounds: { ...rounds, untested } }),
     troubles: [...lead.troubles, ...hideInRecord(troubles)],
-    lives: { ...totals, findings: findings.map(listed) },
+    lives: { ...totals, findings: findings.map((one) => listed(one, findings)) },
   };
 }
 
@@ -55,7 +55,11 @@ function besidesKnown(
   return { besidesKnown: 'unknown', advice: `${setAside}, but it cannot rule out others. ${gap}` };
 }
 
-function listed({ example, sightings, lives, detours }: Distinct<FinishedRun>): ListedFinding {
+function listed(
+  { example, sightings, lives, detours }: Distinct<FinishedRun>,
+  all: readonly Distinct<FinishedRun>[],
+): ListedFinding {
+  const withOwnEntry = new Set(all.map(({ sightings: [first] }) => first.name));
   const [{ name, isKnown }] = sightings;
   const { headline, cause, kind } = namedResults(example.results);
   return {
@@ -65,7 +69,7 @@ function listed({ example, sightings, lives, detours }: Distinct<FinishedRun>): 
     ...defined({ cause }),
     folder: basename(example.folder.dir),
     lives,
-    symptoms: [...new Set(sightings.flatMap(namesOf))].filter((other) => other !== name),
+    symptoms: [...new Set(sightings.flatMap(namesOf))].filter((other) => !withOwnEntry.has(other)),
     avoided: detours.map((detour) => detourText(detour, 'did')),
     ...(isKnown && { isKnown }),
   };
