@@ -26,9 +26,12 @@ function detoursAround({ name, fault, operation }: Sighting, sightings: readonly
   if (fault === undefined) return operation === undefined ? [past] : [{ sort: 'operation', name: operation }, past];
   const { nemesis, sequence, point } = fault;
   const ofFault: Detour = { sort: 'fault', name: nemesis };
-  // What has shown at three files does not depend on any of them.
-  const files = new Set(sightings.flatMap((one) => one.fault?.point?.path ?? []));
-  if (point !== undefined) return [...(files.size > 2 ? [ofFault] : []), { sort: 'file', name: point.path }];
+  if (point !== undefined) {
+    const ofFile: Detour = { sort: 'file', name: point.path };
+    const files = new Set(sightings.flatMap((one) => one.fault?.point?.path ?? []));
+    // What has shown at three files does not depend on any of them.
+    return files.size > 2 ? [ofFault, ofFile] : [ofFile];
+  }
   // By the third time, leaving out less has not helped.
   if (sightings.length > 2) return sightings.every((one) => one.fault?.nemesis === nemesis) ? [ofFault, past] : [past];
   return sequence === undefined || sequence === SINGLE || sequence === PROBE

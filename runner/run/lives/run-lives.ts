@@ -130,9 +130,7 @@ class Series {
     const isNew = finding?.example === life;
     if (isNew) await this.stored.show(life);
     const detour = finding?.detours.at(-1);
-    const [first, latest] = [finding?.sightings[0].name, finding?.sightings.at(-1)?.name];
-    const shown = first === latest ? `"${first}" again` : `"${latest}", which may have the same cause as "${first}"`;
-    const again = isNew ? '' : `Life ${this.#tally.count} showed ${shown}. `;
+    const again = isNew || finding === undefined ? '' : `Life ${this.#tally.count} showed ${repeatText(finding)}. `;
     const past = detour === undefined ? '' : ` It ${detourText(detour, 'does')}.`;
     const goal = `Life ${this.#tally.count + 1} starts on empty data, to look for other bugs.${past}`;
     const hint = this.#tally.count === 1 ? ' To stop at the first finding, use --fail-fast.' : '';
@@ -205,4 +203,11 @@ class Series {
       if (end !== undefined && (end.missed ?? end.cutShort) === undefined) tally.sequences.push(start.sequence);
     if (interrupted) tally.stopped = INTERRUPTED;
   }
+}
+
+/** What the latest life of a finding has shown. */
+function repeatText({ sightings }: Distinct<JudgedLife>): string {
+  const first = sightings[0].name;
+  const latest = sightings.at(-1)?.name;
+  return latest === first ? `"${first}" again` : `"${latest}", which may have the same cause as "${first}"`;
 }

@@ -1,7 +1,4 @@
-/**
- * Judges whether sightings are of one bug. One bug shows under many faults and many names, so two sightings are told
- * apart only by what the run has observed.
- */
+/** Judges whether the findings of two lives come from one bug. A different fault or name does not prove a second. */
 import { namesOf, type Sighting } from './sighting.js';
 
 /** A write that takes effect twice comes from a retry, which replicas that have diverged do not explain. */
@@ -14,7 +11,8 @@ export function isSameBug(earlier: readonly Sighting[], later: Sighting): boolea
   if (later.isKnown) return earlier.some((one) => namesOf(one).includes(later.name));
   if (earlier[0]?.isKnown === true) return false;
   const isOfDisk = earlier.some(({ disk }) => disk === 'likely');
-  if (later.disk === (isOfDisk ? 'none' : 'likely')) return false;
+  if (isOfDisk && later.disk === 'none') return false;
+  if (!isOfDisk && later.disk === 'likely') return false;
   return earlier.some((one) => areAlike(one, later));
 }
 
