@@ -1,6 +1,6 @@
 import { answeredBy, canonical, plural, tableOf, type Key, type Operation } from '../../src/internal.js';
 import { lastToSucceed, noOrder } from '../shared/brief.js';
-import { atMost, type Budget } from '../shared/budget.js';
+import { withEffort, type Budget } from '../shared/budget.js';
 import { showCall, eventsOf, listOf, showOperation } from '../shared/words.js';
 import { Accesses } from './accesses.js';
 import { orderOfSome, type Core } from './core.js';
@@ -278,7 +278,7 @@ export function explainedByCore(
       : endOf(ending, shown, core.operations.length === 1 && core.operations[0] === ending.stuck.op);
   if (ending === undefined)
     shown.around(core.operations.reduce((last, op) => Math.max(last, (history.ret[op] as number) + 1), 0));
-  const effort = atMost(budget, ORDERS_MS);
+  const effort = withEffort(budget, ORDERS_MS);
   const without =
     core.operations.length > MAX_WITHOUT || core.isFromOrder
       ? []

@@ -1,6 +1,6 @@
 import type { Anomaly, Key, Operation, OpTable, ValueTable, Verdict } from '../../src/internal.js';
 import { givenBrief, noOrder, type Finding } from '../shared/brief.js';
-import { atMost, expired, remainingMs, UNEXPLAINED, type Budget, type Limits } from '../shared/budget.js';
+import { atMost, expired, remainingMs, UNEXPLAINED, withEffort, type Budget, type Limits } from '../shared/budget.js';
 import { countBelow } from '../shared/sorted.js';
 import { ALL_THE_TIME, type Turn } from '../shared/turns.js';
 import { eventsOf } from '../shared/words.js';
@@ -84,7 +84,7 @@ interface Refusal {
 
 type BaseFinding = Omit<KeyFinding, 'valid'>;
 
-/** The time limit for shrinking one key's counterexample, in milliseconds, and how many keys are shrunk. */
+/** The processor time for shrinking one key's counterexample, in milliseconds, and how many keys are shrunk. */
 const SHRINK_MS = 4000;
 const SHRUNK_KEYS = 5;
 /** A larger core that could not be shrunk to the end says less than a conflict of two or three operations. */
@@ -208,7 +208,7 @@ export class Judge {
     this.#shrunk++;
     const smaller =
       this.#shrunk <= SHRUNK_KEYS
-        ? coreAmong(object, this.#context, suspects, atMost(this.#budget, SHRINK_MS))
+        ? coreAmong(object, this.#context, suspects, withEffort(this.#budget, SHRINK_MS))
         : undefined;
     return this.#explained(
       object,
@@ -243,7 +243,7 @@ export class Judge {
   /** Finds a core for a violation with premises, using only the named operations if they suffice. */
   #coreOf(object: ObjectHistory, { operations, premises }: Violation): Core | undefined {
     if (premises === undefined || !this.#draws || !this.#hasDetails || this.#shrunk >= SHRUNK_KEYS) return undefined;
-    const effort = atMost(this.#budget, SHRINK_MS);
+    const effort = withEffort(this.#budget, SHRINK_MS);
     // Try nearby premises first, because distant ones may prove a different violation.
     const last = Math.max(...operations);
     for (let reach = 0; reach < 8 * object.size && !expired(effort); reach = 8 * reach || 1) {
@@ -283,7 +283,7 @@ export class Judge {
     );
     const mayLead = this.#mayLead(counterexample.length, last);
     if ((!isAmongFirst && !mayLead) || object.size > MAX_FOR_ENDING) return undefined;
-    const decision = decide(object, this.#context, atMost(this.#budget, ENDING_MS));
+    const decision = decide(object, this.#context, withEffort(this.#budget, ENDING_MS));
     if (decision.valid !== false) return undefined;
     const { stuck } = decision;
     if (stuck === undefined) return undefined;
@@ -390,8 +390,8 @@ export class Judge {
     if (!isAmongFirst && this.#hasNarrowed) return undefined;
     const conflict = hasBuiltInRules(this.#model)
       ? undefined
-      : conflictAt({ history, context }, stuck, atMost(this.#budget, ENDING_MS));
-    const effort = { ...atMost(this.#budget, SHRINK_MS), givesUpEarly: conflict !== undefined };
+      : conflictAt({ history, context }, stuck, withEffort(this.#budget, ENDING_MS));
+    const effort = { ...withEffort(this.#budget, SHRINK_MS), givesUpEarly: conflict !== undefined };
     const core = isAmongFirst ? coreBefore(history, context, stuck, effort) : undefined;
     const isSmall = core !== undefined && (core.minimal || core.operations.length <= MAX_UNFINISHED_CORE);
     return isSmall ? core : (conflict ?? core);

@@ -32,6 +32,8 @@ export interface Budget {
   readonly timeMs: number;
   /** The end of all work on the history. Without one, nothing is interrupted. */
   readonly end?: Deadline | undefined;
+  /** The reading of `processorMs` at which optional work ends. */
+  readonly effortEndMs?: number;
 }
 
 /** The limit that ended a search. `heap` is Node's heap limit. */
@@ -121,13 +123,27 @@ export function atMost(budget: Budget, ms: number): Budget {
   return { ...budget, deadline: Math.min(budget.deadline, budget.clock.now() + ms * NS_PER_MS) };
 }
 
-export function expired(budget: Budget): boolean {
-  return budget.clock.now() >= budget.deadline;
+/**
+ * Returns the same budget for work that improves a proof. That gets `ms` milliseconds of processor time, so that a busy
+ * machine shows the same proof as an idle one.
+ */
+export function withEffort(budget: Budget, ms: number): Budget {
+  return { ...budget, effortEndMs: Math.min(budget.effortEndMs ?? Infinity, processorMs() + ms) };
+}
+
+function processorMs(): number {
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1000;
+}
+
+export function expired({ clock, deadline, effortEndMs }: Budget): boolean {
+  return clock.now() >= deadline || (effortEndMs !== undefined && processorMs() >= effortEndMs);
 }
 
 /** Milliseconds left, at least 0. */
-export function remainingMs(budget: Budget): number {
-  return Math.max(0, (budget.deadline - budget.clock.now()) / NS_PER_MS);
+export function remainingMs({ clock, deadline, effortEndMs }: Budget): number {
+  const effortMs = effortEndMs === undefined ? Infinity : effortEndMs - processorMs();
+  return Math.max(0, Math.min(effortMs, (deadline - clock.now()) / NS_PER_MS));
 }
 
 /** The limit that a search has reached, if any. Typed arrays lie outside Node's heap. */

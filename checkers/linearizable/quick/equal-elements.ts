@@ -1,4 +1,4 @@
-import { atMost, type Budget } from '../../shared/budget.js';
+import { withEffort, type Budget } from '../../shared/budget.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { decide } from '../decide.js';
 import { Kinds } from '../kinds.js';
@@ -47,13 +47,13 @@ export function replayEqual(history: ObjectHistory, initial: unknown, container:
   const values = contents.priorities.length;
   for (let value = 0; value < values && values * history.positions <= MAX_STEPS; value++) {
     const only = new Set([value]);
-    const found = new Replay(history, contents, bag, atMost(budget, VALUE_MS), only).run();
+    const found = new Replay(history, contents, bag, withEffort(budget, VALUE_MS), only).run();
     if (found.kind === 'invalid') return violationAt(history, contents, found.at, only);
   }
   const found = new Replay(history, contents, discipline, budget).run();
   if (found.kind === 'limit') return notApplicable('equal elements, and a limit was hit');
   if (found.kind === 'valid') return found;
-  const suspects = fewestValues(history, contents, discipline, found.at, atMost(budget, EXPLAIN_MS));
+  const suspects = fewestValues(history, contents, discipline, found.at, withEffort(budget, EXPLAIN_MS));
   const model = container.confirmBy;
   if (model !== undefined) {
     const part = partOf(history, operationsOn(contents, suspects), () => true);
