@@ -17,7 +17,8 @@ import { lastLoggedMs } from '../../store/log-growth.js';
 import { GONE_NOTE } from './gone-servers.js';
 import type { Recording } from './recording.js';
 
-const POLL_MS = 50;
+/** An exit has its note after at most this long. */
+export const EXIT_POLL_MS = 50;
 const REPORT_MS = 500;
 /** A program that lives this long after a stack trace has handled it. */
 const QUIET_MS = 2000;
@@ -132,7 +133,7 @@ export class ExitWatch implements Disposable {
 
   #poll(): void {
     this.look();
-    this.#cancel = this.recording.run.clock.after(POLL_MS, () => this.#poll());
+    this.#cancel = this.recording.run.clock.after(EXIT_POLL_MS, () => this.#poll());
   }
 }
 

@@ -2,11 +2,12 @@ import type { NemesisCall } from '../../../src/plugin/nemesis.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { heeding } from '../../../src/time/within.js';
 import { Audits } from './audits.js';
+import { EXIT_POLL_MS } from './exit-watch.js';
 import { InterimCheck } from './interim-check.js';
 import type { Load } from './load.js';
 import type { Recording } from './recording.js';
 
-/** The longest that the first fault waits for the check of the time before it. */
+/** The longest that a fault waits for the check of the time before it. */
 const CHECK_MS = 2000;
 const POLL_MS = 50;
 /** Nodes that have just started may be slow, so a calm with a burst lasts for this many successes, within a limit. */
@@ -45,10 +46,14 @@ export class Intervals implements AsyncDisposable {
     if (this.#calmMs === undefined) return;
     await run.clock.sleep(Math.max(0, this.#calmMs - this.#elapsedMs), signal);
     while (needsMoreCalm(this.recording, this.#elapsedMs)) await run.clock.sleep(POLL_MS, signal);
-    if (this.#interim !== undefined)
-      await heeding(run.clock.within(CHECK_MS, signal), this.#interim.check()).catch(() => undefined);
-    signal.throwIfAborted();
+    await this.#check(signal);
     this.load.holdsFaults = false;
+  }
+
+  /** Has an exit judged before the next fault, whose own damage would make the crash look like a mere symptom. */
+  async judgeExit(signal: AbortSignal): Promise<void> {
+    await this.recording.run.clock.sleep(EXIT_POLL_MS, signal);
+    await this.#check(signal);
   }
 
   /** Whether a timed round must postpone this call, because of the calm or an audit. */
@@ -63,6 +68,12 @@ export class Intervals implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#interim?.[Symbol.asyncDispose]();
+  }
+
+  async #check(signal: AbortSignal): Promise<void> {
+    const limit = (): AbortSignal => this.recording.run.clock.within(CHECK_MS, signal);
+    if (this.#interim !== undefined) await heeding(limit(), this.#interim.check()).catch(() => undefined);
+    signal.throwIfAborted();
   }
 
   get #elapsedMs(): number {

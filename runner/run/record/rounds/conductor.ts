@@ -246,6 +246,7 @@ export class Conductor {
       ? new PointRound(this.#context, { round, place, leader, random, tours: this.#tours })
       : new RunningRound(this.#context, round, place, random, probe);
     const { record } = running;
+    const earlierExits = run.cluster.unexpectedExits().length;
     await running.play().finally(() => this.#noteEnd(round, record));
     const endNs = run.clock.now();
     this.#stopIfMembersMissing();
@@ -255,6 +256,8 @@ export class Conductor {
     const mayLackReplicas = run.system.appointsLeaders === true || record.elections.some(({ to }) => to !== null);
     if (mayLackReplicas) await this.#recovery.awaitReplicas();
     await timer.sleep(round.calm - timer.msSince(endNs) / timer.unitMs);
+    const hasExit = run.cluster.unexpectedExits().length > earlierExits;
+    if (hasExit && crashesAtPoints(round)) await this.intervals.judgeExit(timer.signal);
     const hasRecovered = this.#context.progress.servedSince(endNs).length > 0;
     const { observed, isUnfinished } = record;
     return { record, review: review(round.goals ?? [], observed), hasRecovered, isUnfinished };
