@@ -75,6 +75,7 @@ export {
 export { holdsData } from './history/data-files.js';
 export { copyOf, mapLeaves, notData, withoutBigints } from './history/data.js';
 export * from './history/deletes.js';
+export * from './history/key-value.js';
 export { ExactNumber, exactNumber, isNumber, wholeNumber } from './history/exact-number.js';
 export {
   anyInForce,

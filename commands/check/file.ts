@@ -1,5 +1,6 @@
 import { isUsageError } from '../../src/errors.js';
-import { DELETE_KEY, isDoomed } from '../../src/history/deletes.js';
+import { isDoomed } from '../../src/history/deletes.js';
+import { DELETE_KEY } from '../../src/history/key-value.js';
 import { withoutKeys } from '../../src/history/table/without-keys.js';
 import { OUTCOME, type OpTable } from '../../src/history/table/index.js';
 import { Ties } from '../../src/history/ties.js';

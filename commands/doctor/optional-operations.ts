@@ -2,7 +2,7 @@
 import { clientNodes, type Node } from '../../src/control/cluster.js';
 import { messageOf } from '../../src/errors.js';
 import { changesData } from '../../src/history/changes.js';
-import { DELETE_KEY } from '../../src/history/deletes.js';
+import { DELETE_KEY } from '../../src/history/key-value.js';
 import { READ_REPLICA } from '../../src/history/replicas.js';
 import type { Client } from '../../src/plugin/client.js';
 import { recoveryLimitMs } from '../../src/plugin/limits.js';

@@ -4,9 +4,6 @@
  */
 import type { Key } from './op.js';
 
-/** The operation that deletes a whole key. A client file's `remove` only tidies up, and promises nothing. */
-export const DELETE_KEY = 'deleteKey';
-
 /** The kinds of finding for a key that exists again after its delete, and for one that only took a while to go. */
 export const KEY_CAME_BACK = 'resurrected-key';
 export const LATE_DELETE = 'late-delete';

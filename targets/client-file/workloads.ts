@@ -1,6 +1,6 @@
 /** Finds the workloads whose operations a client file exports, and refuses the mistakes that show without a run. */
 import { distance } from 'fastest-levenshtein';
-import { DELETE_KEY } from '../../src/history/deletes.js';
+import { DELETE_KEY } from '../../src/history/key-value.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { READ_REPLICA } from '../../src/history/replicas.js';
 import { requiredIn, type OperationForm } from '../../src/plugin/operation.js';

@@ -1,5 +1,5 @@
 /** The checks that a run makes only if its client has the operations for them. */
-import { DELETE_KEY } from '../../../src/history/deletes.js';
+import { DELETE_KEY } from '../../../src/history/key-value.js';
 import { READ_REPLICA } from '../../../src/history/replicas.js';
 import { EVENTUAL } from '../../registry/promises.js';
 import { andList, orList } from '../../shared/text.js';
