@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { rootContext, Scope } from './context.js';
+import { flagged, rootContext, Scope } from './context.js';
 
 describe('contexts', () => {
   const scope = new Scope([0, 1, 2, 'nemesis/a']);
@@ -24,6 +24,14 @@ describe('contexts', () => {
     expect([narrow.threads, narrow.free, narrow.at(3).free]).toEqual([[0, 1], [1], [1]]);
     expect(context.on(low).threads).toBe(narrow.threads);
     expect(narrow.on((thread) => thread === 2)).toMatchObject({ threads: [], free: [] });
+  });
+
+  it('pass a flag on to their children, and set no other', () => {
+    const child = flagged(context, 'isContended')
+      .at(2)
+      .on((thread) => thread === 1);
+    expect([child.isContended, child.isShaping, child.isWide]).toEqual([true, false, false]);
+    expect([flagged(child, 'isShaping').isShaping, context.isContended]).toEqual([true, false]);
   });
 
   it('draw uniform numbers that depend only on path and index', () => {

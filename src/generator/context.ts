@@ -2,13 +2,15 @@ import { childPath, drawAt } from '../random/draw.js';
 import type { ProcessId } from '../history/op.js';
 import type { GeneratorContext, ThreadId, ThreadPredicate } from './types.js';
 
+/** The flags with which the runner asks a workload for another kind of load. */
+export type LoadFlag = 'isWide' | 'isContended' | 'isShaping';
+
 /** An immutable snapshot of all threads. */
-export interface World {
+export interface World extends Readonly<Partial<Record<LoadFlag, true>>> {
   /** All free threads, in the order of `Scope.threads`. */
   readonly free: readonly ThreadId[];
   /** The process of each client thread: thread + n * the number of client threads. */
   readonly processes: readonly number[];
-  readonly isWide?: true;
 }
 
 /** A set of threads that caches its subsets, so that narrowing is a single lookup. */
@@ -53,9 +55,14 @@ export function withBusy(context: GeneratorContext, busy: ThreadPredicate): Gene
   return context instanceof Context ? context.withBusy(busy) : context;
 }
 
+/** Returns a context in which this flag is set. */
+export function flagged(context: GeneratorContext, flag: LoadFlag): GeneratorContext {
+  return context instanceof Context ? context.flagged(flag) : context;
+}
+
 /** Returns a context that asks for a wide load. */
 export function widened(context: GeneratorContext): GeneratorContext {
-  return context instanceof Context ? context.widened() : context;
+  return flagged(context, 'isWide');
 }
 
 class Context implements GeneratorContext {
@@ -86,6 +93,14 @@ class Context implements GeneratorContext {
     return this.world.isWide === true;
   }
 
+  get isContended(): boolean {
+    return this.world.isContended === true;
+  }
+
+  get isShaping(): boolean {
+    return this.world.isShaping === true;
+  }
+
   processOf(thread: ThreadId): ProcessId {
     return typeof thread === 'string' ? thread : (this.world.processes[thread] ?? thread);
   }
@@ -109,8 +124,8 @@ class Context implements GeneratorContext {
     return new Context(this.time, world, this.scope, this.path, undefined);
   }
 
-  widened(): GeneratorContext {
-    return new Context(this.time, { ...this.world, isWide: true }, this.scope, this.path, this.known);
+  flagged(flag: LoadFlag): GeneratorContext {
+    return new Context(this.time, { ...this.world, [flag]: true }, this.scope, this.path, this.known);
   }
 
   on(threads: ThreadPredicate): GeneratorContext {

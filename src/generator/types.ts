@@ -43,6 +43,10 @@ export interface GeneratorContext {
   readonly free: readonly ThreadId[];
   /** Set while faults hit operations midway. A workload should then spread its operations over many keys. */
   readonly isWide?: boolean;
+  /** Set while many clients contend without faults. A workload should then keep its usual operations on few keys. */
+  readonly isContended?: boolean;
+  /** Set during a period without faults that belongs to the load of changing shapes. */
+  readonly isShaping?: boolean;
   /** Returns a thread's current process. */
   processOf(thread: ThreadId): ProcessId;
   /** Returns the thread of a process, or undefined if the process has been retired. */
