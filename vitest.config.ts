@@ -10,7 +10,7 @@ import { ROOT, testFiles, type Tier } from './tests/support/source-files.js';
 
 /** Tests with the tag `long` run only in `npm run test:long`, which sets this variable. */
 const isLongRun = process.env['LONG_RUNS'] === '1';
-const LONG_MARK = /@module-tag long|tags: 'long'|\['long'\]|longerRuns|BOTH_TIERS/;
+const LONG_MARK = /@module-tag long|tags: 'long'|\['long'\]|longerRuns|longIf|BOTH_TIERS/;
 const TAGS = ['long', 'essential', 'own-process', 'heavy', 'waiting'];
 
 const textOf = (name: string): string => readFileSync(join(ROOT, name), 'utf8');

@@ -89,12 +89,12 @@ function hasLegalOrder(history: ObjectHistory, model: SequentialModel<number>): 
 
 describe('the search with a random model', { ...BOTH_TIERS, timeout: 600_000 }, () => {
   it.each([
-    { calls: 8, crashes: [0, 0.1, 0.3], count: 100_000 },
+    { calls: 8, crashes: [0, 0.1, 0.3], count: cases(100_000, 1 / 16) },
     // These have more classes of indeterminate operations than one expansion tries.
-    { calls: 16, crashes: [0.5], count: 1000 },
+    { calls: 16, crashes: [0.5], count: cases(1000) },
   ])('agrees with brute force on $calls calls', ({ calls, crashes, count }) => {
     let invalid = 0;
-    for (let seed = 0; seed < cases(count); seed++) {
+    for (let seed = 0; seed < count; seed++) {
       const { model, operations } = caseOf(seed, calls, crashes);
       const [history] = objectsOf(tableOf(operations), 'judge', []);
       if (history === undefined) continue;
@@ -105,7 +105,7 @@ describe('the search with a random model', { ...BOTH_TIERS, timeout: 600_000 }, 
       if (expected) expect(hasLegalOrder(history, model), `the order of seed ${seed}`).toBe(true);
       else invalid++;
     }
-    expect(invalid).toBeGreaterThan(cases(count) / 50);
-    expect(invalid).toBeLessThan(0.8 * cases(count));
+    expect(invalid).toBeGreaterThan(count / 50);
+    expect(invalid).toBeLessThan(0.8 * count);
   });
 });

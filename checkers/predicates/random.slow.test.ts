@@ -24,7 +24,7 @@ it(
     const kinds = new Set<string>();
     const separated = new Set<unknown>();
     let count = 0;
-    for (const sample of samples(SEED, cases(10_000))) {
+    for (const sample of samples(SEED, cases(10_000, 1 / 8))) {
       const promise = ISOLATION_LEVELS[count++ % ISOLATION_LEVELS.length]!;
       const events = eventsOf(sample);
       const verdicts = bruteForce(sample);

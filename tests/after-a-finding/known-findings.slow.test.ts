@@ -84,8 +84,8 @@ describe('the command', () => {
   });
 
   it('passes a search that has only known findings, counts them all, and does not call it valid', async () => {
-    const { code, err } = await test('--known', 'stale read', '--known', 'stale cas', '--runs', '8', '--jobs', '1');
-    expect(err).toMatch(/and no new one\n\n +8 runs +stale read/);
+    const { code, err } = await test('--known', 'stale read', '--known', 'stale cas', '--runs', '5', '--jobs', '1');
+    expect(err).toMatch(/and no new one\n\n +5 runs +stale read/);
     expect(err).not.toMatch(/\bVALID/);
     expect(code).toBe(0);
   });

@@ -48,7 +48,7 @@ describe.skipIf(obstacle).concurrent(titled('the lives of a run', obstacle), { t
     expect(results.lives).toBeUndefined();
   });
 
-  it('do not fail for a known finding', async () => {
+  it('do not fail for a known finding', { tags: 'long' }, async () => {
     const { exitCode, output, results } = await test('known', ...STORE, '--known', 'the manifest is empty');
     expect(exitCode, output).toBe(EXIT.valid);
     expect(results.besidesKnown).toBe('valid');

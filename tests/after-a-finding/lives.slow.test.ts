@@ -44,7 +44,7 @@ describe('a run with two bugs', { timeout: 180_000 }, () => {
     expect((await faultline('replay', first)).output).toMatch(/For the others, use: duplicate: \S+ replay/);
   });
 
-  it('shrinks a later life to its own finding', async () => {
+  it('shrinks a later life to its own finding', { tags: 'long' }, async () => {
     const { output } = await faultline('shrink', second, '--results', 'shrunk');
     const { headline } = RunFolder.open(join(folder, 'shrunk/latest')).results();
     expect(headline, output).toMatch(/ twice\.$/);
@@ -63,7 +63,7 @@ it('lists one bug once, although it gives several kinds of wrong answer', { time
   expect(findings[0]?.symptoms).toEqual(expect.arrayContaining(['stale read', 'lost write']));
 });
 
-it('shows both findings of a run on the page of its night', { timeout: 240_000 }, async () => {
+it('shows both findings of a run on the page of its night', { tags: 'long', timeout: 240_000 }, async () => {
   const suite = file(
     'suite.yaml',
     lines(

@@ -60,7 +60,7 @@ describe('a job that status 202 promises', { timeout: 120_000 }, () => {
     expect(text).toContain('order got status 202, but no read saw a job being done');
   });
 
-  it('is waited for if it takes longer than the load', async () => {
+  it('is waited for if it takes longer than the load', { tags: 'long' }, async () => {
     const { code, text } = await tested(orders(60_000), { JOB_MS: '4000' });
     expect(code, text).toBe(EXIT.valid);
   });

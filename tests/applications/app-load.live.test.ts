@@ -50,7 +50,7 @@ async function tested(bugs: string, app: string, options: string) {
 }
 
 describe('--call-timeout', () => {
-  it('applies to each request of a setup', async () => {
+  it('applies to each request of a setup', { tags: 'long' }, async () => {
     const setup = "async setup(api) { for (let i = 0; i < 4; i++) await api.post('/accounts'); }";
     const { code, text } = await tested('', testFile(`{ ...${CART}, ${setup} }`), '--call-timeout 1500ms --time 4s');
     expect(text).not.toContain('failed without any fault');

@@ -78,7 +78,7 @@ describe.skipIf(obstacle !== undefined)(`a project as people keep it${skipped}`,
     expect(readFileSync(join(cwd, 'results/latest/history.ndjson'), 'utf8')).toContain('"++');
   });
 
-  it('shows the error behind a 500, and the remedy for a missing table', async () => {
+  it('shows the error behind a 500, and the remedy for a missing table', { tags: 'long' }, async () => {
     const { exitCode, all } = await (await project({ command: 'node server.cjs' })).test();
     expect(exitCode, all).not.toBe(EXIT.valid);
     expect(all).toMatch(/app logged: ERROR: +relation "votes" does not exist\n.*starts empty.*export const prepare/);

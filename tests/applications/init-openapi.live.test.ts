@@ -79,15 +79,19 @@ describe.skipIf(obstacle !== undefined)(`init app --openapi --compose${skipped}`
     expect(tried.exitCode, tried.all).toBe(EXIT.valid);
   });
 
-  it('begins again in a new copy if an operation stops the server, and lists that operation', async () => {
-    const stopping = API.replace('return delete notes[index] && [204]', 'process.exit(0)');
-    const { init, draft } = await project('stopping', PREPARE, { api: stopping });
-    const { exitCode, all } = await init('/openapi.json');
-    expect(exitCode, all).toBe(EXIT.valid);
-    expect(draft()).toMatch(/a stop of the server.*\n.*DELETE \/notes/);
-    expect(draft()).toContain('export const onlyInCopy = true;');
-    expect(all).not.toContain('ended early');
-  });
+  it(
+    'begins again in a new copy if an operation stops the server, and lists that operation',
+    { tags: 'long' },
+    async () => {
+      const stopping = API.replace('return delete notes[index] && [204]', 'process.exit(0)');
+      const { init, draft } = await project('stopping', PREPARE, { api: stopping });
+      const { exitCode, all } = await init('/openapi.json');
+      expect(exitCode, all).toBe(EXIT.valid);
+      expect(draft()).toMatch(/a stop of the server.*\n.*DELETE \/notes/);
+      expect(draft()).toContain('export const onlyInCopy = true;');
+      expect(all).not.toContain('ended early');
+    },
+  );
 
   describe('in other shapes', { tags: 'long' }, () => {
     it('names the remedy for a missing table', async () => {

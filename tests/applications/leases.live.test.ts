@@ -29,7 +29,7 @@ async function test(compose: string, flags: string) {
 }
 
 describe.skipIf(obstacle !== undefined)(`two replicas under Redlock${skipped}`, { timeout: 300_000 }, () => {
-  it('lose an update when a pause outlasts the lease', async () => {
+  it('lose an update when a pause outlasts the lease', { tags: 'long' }, async () => {
     const { exitCode, all } = await test('compose.yaml', ONLY_PAUSE);
     expect(exitCode, all).toBe(EXIT.invalid);
     expect(all).toMatch(/During the first call of add, api-\d was paused for/);

@@ -65,7 +65,7 @@ describe.concurrent('RabbitMQ', { timeout: 600_000 }, () => {
     expect(/"kind": ?"duplicate"/.test(strict.stdout)).toBe(hasDuplicate);
   });
 
-  it('loses confirmed messages when autoheal discards one side of a mirrored queue', async () => {
+  it('loses confirmed messages when autoheal discards one side of a mirrored queue', { tags: 'long' }, async () => {
     const { exitCode, output, read } = await test(
       'mirrored',
       '--seed 1 -o queue=mirrored -o partitions=autoheal --nodes 2 --nemesis partition/one-node --time 22s',

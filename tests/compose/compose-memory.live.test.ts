@@ -61,7 +61,7 @@ describe.skipIf(obstacle !== undefined)('a service whose entrypoint restarts its
     expect(exitCode).toBe(EXIT.invalid);
   });
 
-  it('is INVALID if that dies in silence', async () => {
+  it('is INVALID if that dies in silence', { tags: 'long' }, async () => {
     const dying = `${SERVER} setInterval(() => kept.length > 50 && process.exit(3), 50);`;
     const { exitCode, stderr } = await testService(['sh', '-c', 'while true; do node -e "$$0" 0; done', dying]);
     expect(stderr).toContain('The process node of store exited with exit code 3');

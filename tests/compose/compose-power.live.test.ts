@@ -78,7 +78,7 @@ describe.skipIf(obstacle !== undefined)(
   `power in Docker${obstacle ? ` (skipped: ${obstacle})` : ''}`,
   { timeout: 600_000 },
   () => {
-    it('takes acknowledged writes from Redis with everysec', async () => {
+    it('takes acknowledged writes from Redis with everysec', { tags: 'long' }, async () => {
       const output = await expectVerdict(
         redis('everysec'),
         EXIT.invalid,

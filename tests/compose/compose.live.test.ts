@@ -157,7 +157,7 @@ describe.skipIf(obstacle !== undefined)(`a copy${skipped}`, { timeout: 300_000 }
     monotonicReads('--nemesis pause'),
   );
 
-  it('of Redis is valid with a client file and no faults', async () => {
+  it('of Redis is valid with a client file and no faults', { tags: 'long' }, async () => {
     const { output } = await test(await withTemplate('redis'), 'valid', `${COPY} ${CLIENT} --nemesis none --time 2s`);
     expect(output).toContain('Nodes without clients: sentinel x3');
   });

@@ -11,6 +11,7 @@ import { imageVariables } from '../../clusters/docker/testing/stand-in.js';
 import { standIn as nodeImage } from '../../clusters/docker/testing/stand-ins/node.js';
 import { EXIT } from '../../src/internal.js';
 import { BIN, scratchFolder } from '../support/command.js';
+import { longIf } from '../support/long-runs.js';
 
 const { folder } = scratchFolder();
 const SERVER = join(import.meta.dirname, '../fixtures/telltale/server.mjs');
@@ -377,18 +378,20 @@ describe('hiding does not change a verdict', () => {
   } };`;
   const WORDS = { A_PASSWORD: 'stock', B_PASSWORD: 'shipped', C_PASSWORD: 'invalid', D_PASSWORD: 'safety' };
 
-  it.each([
+  describe.each([
     ['compares two secrets', EXIT.invalid, 'always: (user) => user.password === user.newPassword'],
     ['looks into a secret', EXIT.valid, `always: (user) => user.apiKey.endsWith('3a9') && user.state === 'shipped'`],
     ['expects a secret', EXIT.valid, `model: class { read() { return { password: 'a' }; } }`],
-  ])('of a test that %s', async (name, code, rules) => {
-    const { cwd, expectExit, leaks } = project(name, { 'app.mjs': appWith(rules) }, { ...VARIABLES, ...WORDS });
-    await expectExit(code, `test --at ${at} --app app.mjs --time 2s ${STORE}`);
-    await expectExit(code, 'check out/latest', {});
-    writeFileSync(join(cwd, 'app.mjs'), appWith('always: (user) => user.password.length < 5'));
-    expect(await expectExit(EXIT.unknown, 'check out/latest')).toContain('its rules read a secret');
-    writeFileSync(join(cwd, 'app.mjs'), appWith('always: (user) => user.other === 1'));
-    expect(await expectExit(EXIT.invalid, 'check out/latest')).toContain('user.other');
-    expect(leaks()).toEqual([]);
+  ])('of a test that %s', (name, code, rules) => {
+    it('in the run and in later checks', longIf(code === EXIT.valid), async () => {
+      const { cwd, expectExit, leaks } = project(name, { 'app.mjs': appWith(rules) }, { ...VARIABLES, ...WORDS });
+      await expectExit(code, `test --at ${at} --app app.mjs --time 2s ${STORE}`);
+      await expectExit(code, 'check out/latest', {});
+      writeFileSync(join(cwd, 'app.mjs'), appWith('always: (user) => user.password.length < 5'));
+      expect(await expectExit(EXIT.unknown, 'check out/latest')).toContain('its rules read a secret');
+      writeFileSync(join(cwd, 'app.mjs'), appWith('always: (user) => user.other === 1'));
+      expect(await expectExit(EXIT.invalid, 'check out/latest')).toContain('user.other');
+      expect(leaks()).toEqual([]);
+    });
   });
 });

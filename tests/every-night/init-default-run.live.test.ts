@@ -47,7 +47,9 @@ describe('a generated suite has the faults and sequences of a default run', () =
   ])('with %j', (options, faults) => expectDefaultRun(options, faults));
 
   describe.skipIf(obstacle !== undefined)(`in containers${obstacle ? ` (skipped: ${obstacle})` : ''}`, () => {
-    it('of the Docker cluster', () => expectDefaultRun('--client own.mjs --cluster docker', ['pause']));
+    it('of the Docker cluster', { tags: 'long' }, () =>
+      expectDefaultRun('--client own.mjs --cluster docker', ['pause']),
+    );
 
     it('of a compose project', { timeout: 300_000 }, async () => {
       const { REDIS_IMAGE: image } = await composeImages();

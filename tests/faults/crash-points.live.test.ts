@@ -94,7 +94,7 @@ describe.skipIf(obstacle).concurrent(titled('errors at points', obstacle), { tim
     expect(results.cause).toMatch(FAILED_WRITE);
   });
 
-  it('do no harm to its careful twin, which exits with a stack trace', async () => {
+  it('do no harm to its careful twin, which exits with a stack trace', { tags: 'long' }, async () => {
     const { exitCode, output } = await run('tidy', 'test', ...BRITTLE, ...ONLY_ERRORS, '-o', 'careful=true');
     expect(exitCode, output).toBe(EXIT.valid);
     expect(output).toMatch(/disk errors at \d+ of \d+ points/);

@@ -51,7 +51,7 @@ describe.concurrent('faults of a disk', { timeout: 200_000 }, () => {
     context.expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toContain('which hit copy-1.dat');
   });
 
-  it('count at a node that repairs itself, but only in the files that it reads', async (context) => {
+  it('count at a node that repairs itself, but only in the files that it reads', { tags: 'long' }, async (context) => {
     const output = await run(context, layerSupport(), `${DAMAGE} --time 10s`, EXIT.valid);
     context.expect(output).toMatch(/read damage in [12] of 3 kinds of file/);
   });

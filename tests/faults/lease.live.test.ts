@@ -35,7 +35,7 @@ const hasTimelySkew = (history: readonly Op[]): boolean =>
   history.some((op) => roundEndNote(op)?.reached?.includes('overlap'));
 
 describe.skipIf(obstacle !== undefined)(`a read lease in containers${skipped}`, { timeout: 400_000 }, () => {
-  it('yields a stale read if it runs on the wall clock', async () => {
+  it('yields a stale read if it runs on the wall clock', { tags: 'long' }, async () => {
     const { history: _history, ...ran } = await test('wall-clock-lease', '--fail-fast', '--time', '120s');
     expect(ran, ran.all).toMatchObject({ verdict: 'invalid', kind: 'safety' });
   });

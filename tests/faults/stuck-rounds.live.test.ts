@@ -31,7 +31,7 @@ describe('a system that a round leaves stuck', { timeout: 300_000 }, () => {
     expect(exitCode).not.toBe(EXIT.valid);
   });
 
-  it('is reported although it recovers once the minority is back', async () => {
+  it('is reported although it recovers once the minority is back', { tags: 'long' }, async () => {
     const options = '--schedule bare-quorum --liveness-bound 3s --time 200s';
     const { exitCode, text } = await test(`--bug no-timer-after-step-down ${options}`);
     expect(text).toMatch(/INVALID Stuck: a client of n\d was not served within 3 s, although a quorum was healthy/);

@@ -95,7 +95,7 @@ describe.each(SCHEDULES)('audits between %s', (schedule, options) => {
     ['a log', log, planOf('log'), 'vanished'],
     ['an eventually consistent list', () => lists(200), planOf('append', 'eventual'), 'lost-acknowledged'],
   ])('of %s', (_name, store, plan, kind) => {
-    const tags = schedule === 'rounds' || store === queue ? [] : ['long'];
+    const tags = store === queue || (schedule === 'rounds' && store === log) ? [] : ['long'];
 
     it('end the run with the loss, and count as its final phase', { tags }, async () => {
       const run = await runOn(store(), true, plan);

@@ -4,6 +4,7 @@ import { longRun } from '../../checkers/testing/long-run.js';
 import { EXIT } from '../../src/errors.js';
 import type { Op } from '../../src/internal.js';
 import { run } from '../support/command.js';
+import { longIf } from '../support/long-runs.js';
 
 const KEYED = [
   'register',
@@ -18,6 +19,7 @@ const KEYED = [
   'stack',
 ];
 const TRANSACTIONAL = ['multi-register', 'list-append'];
+const VARIANTS = ['register', 'append-list', 'kv', 'unordered-queue', 'priority-queue', 'stack', 'multi-register'];
 const SEEDS = Array.from({ length: 10 }, (_, seed) => seed);
 
 /** The events of a test of a correct object, which ran once before and left its data behind. */
@@ -38,15 +40,17 @@ function withKeys(model: string, seed: number): readonly Op[] {
 }
 
 describe('a second run of a test on the data of the first', () => {
-  it.each([...KEYED, ...TRANSACTIONAL])('is never INVALID for a correct %s', async (model) => {
-    const codes = [];
-    for (const seed of SEEDS) {
-      const events = (KEYED.includes(model) ? withKeys : secondRun)(model, seed);
-      const lines = events.map((event, index) => JSON.stringify({ ...event, index }));
-      const { code, out } = await run(['check', '-', '--model', model], lines.join('\n'));
-      expect([EXIT.valid, EXIT.unknown], `seed ${seed}: ${out}`).toContain(code);
-      codes.push(code);
-    }
-    expect(codes).toContain(EXIT.unknown);
+  describe.each([...KEYED, ...TRANSACTIONAL])('of a correct %s', (model) => {
+    it('is never INVALID', longIf(VARIANTS.includes(model)), async () => {
+      const codes = [];
+      for (const seed of SEEDS) {
+        const events = (KEYED.includes(model) ? withKeys : secondRun)(model, seed);
+        const lines = events.map((event, index) => JSON.stringify({ ...event, index }));
+        const { code, out } = await run(['check', '-', '--model', model], lines.join('\n'));
+        expect([EXIT.valid, EXIT.unknown], `seed ${seed}: ${out}`).toContain(code);
+        codes.push(code);
+      }
+      expect(codes).toContain(EXIT.unknown);
+    });
   });
 });

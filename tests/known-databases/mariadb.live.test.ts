@@ -36,7 +36,7 @@ describe.concurrent('MariaDB Galera Cluster', { timeout: 240_000 }, () => {
     expect(count(/primary 3, primary 2, .*primary 3/), nodes.join('\n')).toBe(2);
   });
 
-  it('serves stale reads with wsrep_sync_wait=0', async () => {
+  it('serves stale reads with wsrep_sync_wait=0', { tags: 'long' }, async () => {
     // Many writers outrun the single thread that applies their changes on the other nodes.
     // Without --time, the run ends at the first violation, which takes longer on a slow machine.
     const load = '--workload set --concurrency 30 --rate 1000';

@@ -6,6 +6,7 @@ import { composeImages, composeObstacle } from '../../clusters/docker/testing/co
 import type { StoredResults } from '../../runner/store/schema.js';
 import { EXIT } from '../../src/internal.js';
 import { BIN, scratchFolder } from '../support/command.js';
+import { longIf } from '../support/long-runs.js';
 
 const obstacle = await composeObstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
@@ -30,14 +31,16 @@ async function testDriver(retries: number, nemesis: string) {
 }
 
 describe.skipIf(obstacle !== undefined)(`a driver for Redis${skipped}`, { timeout: 120_000 }, () => {
-  it.each([
+  describe.each([
     ['is invalid if it resends', 'lost-reply', 3, EXIT.invalid],
     ['is invalid if it resends', 'held-request', 3, EXIT.invalid],
     ['is valid if it never resends', 'lost-reply', 0, EXIT.valid],
-  ])('%s after the fault %s', async (_, kind, retries, expected) => {
-    const { exitCode, stdout, stderr } = await testDriver(retries, `connection/${kind}`);
-    expect(exitCode, stderr).toBe(expected);
-    const { results } = JSON.parse(stdout) as { results: StoredResults };
-    expect(results.faults[0]).toMatchObject({ nemesis: 'connection', kind, effect: { observed: true } });
+  ])('%s', (_, kind, retries, expected) => {
+    it(`after the fault ${kind}`, longIf(kind === 'held-request'), async () => {
+      const { exitCode, stdout, stderr } = await testDriver(retries, `connection/${kind}`);
+      expect(exitCode, stderr).toBe(expected);
+      const { results } = JSON.parse(stdout) as { results: StoredResults };
+      expect(results.faults[0]).toMatchObject({ nemesis: 'connection', kind, effect: { observed: true } });
+    });
   });
 });

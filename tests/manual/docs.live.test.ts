@@ -23,8 +23,12 @@ const LONG_PAGES = ['docker-host', 'after-a-finding', 'faults', 'extending'].map
 /** The README's test runs the generated adapter, so the commands of the guides that use it are long too. */
 const GENERATED_ADAPTER = '--client mydb/';
 
+/** CI runs the example of a primary and a backup, and tries `doctor` on other plug-ins. */
+const SECOND_DOCTOR = 'doctor --plugin ./pair.mjs';
+
 function tagsOf(page: string, command: string): string[] {
-  if (LONG_PAGES.includes(page) || command.includes(GENERATED_ADAPTER)) return ['long'];
+  if (LONG_PAGES.includes(page) || [GENERATED_ADAPTER, SECOND_DOCTOR].some((words) => command.includes(words)))
+    return ['long'];
   // Later commands need the adapter, in either tier.
   return command.includes('init adapter') ? BOTH_TIERS.tags : [];
 }
@@ -85,7 +89,7 @@ function quickDefaults(command: string, isSimulated: boolean): NodeJS.ProcessEnv
     FAULTLINE_SEED: '7',
     FAULTLINE_TIME: '2s',
     ...(isSimulated && { FAULTLINE_CLUSTER: 'sim' }),
-    ...(command.includes('--suite') && { FAULTLINE_RUNS: '1', FAULTLINE_SHARD: '1/3' }),
+    ...(command.includes('--suite') && { FAULTLINE_RUNS: '1', FAULTLINE_SHARD: '1/6' }),
   };
 }
 

@@ -52,16 +52,16 @@ faultline.serve(connect=client.connect, read=read, write=client.write)`,
     file('compose.yaml', PROJECT);
   });
 
-  it.each([
-    ['a correct store', '', EXIT.valid],
-    ['one that loses writes', '1', EXIT.invalid],
-  ])("resolves the copy's names, and gets the right verdict on %s", async (_, stale, verdict) => {
+  async function expectVerdict(stale: string, verdict: number): Promise<void> {
     const words = `test --compose compose.yaml --client image:${image} --nemesis pause --time 8s`;
     const { exitCode, all } = await faultline(words, { IMAGE: image, STALE: stale });
     expect(exitCode, all).toBe(verdict);
     const { docker } = await connectEngine();
     expect(await docker.listContainers({ all: true, filters: { ancestor: [image] } })).toEqual([]);
-  });
+  }
+
+  it('passes a correct store', { tags: 'long' }, () => expectVerdict('', EXIT.valid));
+  it("resolves the copy's names, and finds a store that loses writes", () => expectVerdict('1', EXIT.invalid));
 
   it('is used again in a replay', async () => {
     const { exitCode, all } = await faultline('replay results/latest', { IMAGE: image, STALE: '1' });

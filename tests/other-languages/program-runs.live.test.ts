@@ -118,16 +118,19 @@ serve(write=quiet, close=lambda db: None)`,
     expect(stored('runner.log').length).toBeLessThan(500_000);
   });
 
-  it.each([
-    ['hangs', 'time.sleep(600)'],
-    ['fails', 'int("no connection is free")'],
-  ])('is blamed instead of the server if each call %s from some point on', async (_, trouble) => {
+  async function expectBlame(trouble: string): Promise<void> {
     const code = `serve(read=lambda db, key: ${trouble} if next(reads) > 60 else read(db, key))`;
     const { exitCode, output } = await testWith(code, '4s', '--liveness-bound', '3s');
     expect(output).toContain('The client got stuck');
     expect(output).toMatch(/main\.py no longer completes read at \S+, but a fresh copy of it does/);
     expect(exitCode, output).toBe(EXIT.unknown);
-  });
+  }
+
+  it('is blamed instead of the server if each call fails from some point on', () =>
+    expectBlame('int("no connection is free")'));
+  it('is blamed instead of the server if each call hangs from some point on', { tags: 'long' }, () =>
+    expectBlame('time.sleep(600)'),
+  );
 
   it('is not blamed if a new process gets no answer either', async () => {
     const silence = 'lambda db, key: time.sleep(600) if os.path.exists("done") else troubled(db, key)';
@@ -137,7 +140,7 @@ serve(write=quiet, close=lambda db: None)`,
     expect(exitCode, output).toBe(EXIT.invalid);
   });
 
-  it('may be a script that starts the real program', async () => {
+  it('may be a script that starts the real program', { tags: 'long' }, async () => {
     using store = await startStore();
     const { cwd, faultline } = projectWith('serve()');
     writeFileSync(join(cwd, 'start'), '#!/bin/sh\necho building\nexec python3 main.py\n', { mode: 0o755 });
@@ -169,14 +172,21 @@ serve(write=quiet, close=lambda db: None)`,
     expect(stored('run.json')).toContain('"faultline.py"');
   });
 
-  it('can start its own nodes and supply hooks, also in doctor and in a replay', { timeout: 300_000 }, async () => {
+  async function runWithHooks() {
     const { faultline, stored } = projectWith(`serve_with_hooks(*${JSON.stringify([process.execPath, STORE])})`);
-    const doctor = await faultline('doctor', '--client', 'main.py');
-    expect(doctor.exitCode, doctor.output).toBe(EXIT.valid);
     const run = await faultline('test', '--client', 'main.py', '--nemesis', 'pause,admin', '--time', '10s');
     expect(run.exitCode, run.output).toBe(EXIT.valid);
     expect(stored('runner.log')).toContain('main.py: the tables are there');
     expect(stored('history.ndjson')).toContain('tidied n1');
+    return faultline;
+  }
+
+  it('can start its own nodes and supply hooks', { timeout: 300_000 }, async () => void (await runWithHooks()));
+
+  it('can do so in doctor and in a replay too', { tags: 'long', timeout: 300_000 }, async () => {
+    const faultline = await runWithHooks();
+    const doctor = await faultline('doctor', '--client', 'main.py');
+    expect(doctor.exitCode, doctor.output).toBe(EXIT.valid);
     const again = await faultline('replay', 'results/latest');
     expect(again.exitCode, again.output).toBe(EXIT.valid);
   });

@@ -15,6 +15,7 @@ import { Program } from '../../targets/client-file/program/program.js';
 import { standInsFor } from '../../targets/client-file/program/stand-ins.js';
 import { BIN, scratchFolder } from '../support/command.js';
 import { processesIn, startStore } from '../fixtures/programs/setting.js';
+import { longIf } from '../support/long-runs.js';
 
 const TOOLS = {
   go: ['go', 'gofmt'],
@@ -69,7 +70,7 @@ describe.each(Object.keys(TOOLS) as (keyof typeof TOOLS)[])('a client in %s', { 
 
     it("passes its language's formatter, linter and type checker", passChecks);
 
-    it('is refused if the file is not the one that would run', async () => {
+    it('is refused if the file is not the one that would run', longIf(language === 'java'), async () => {
       const other = join(project, `other${extname(file)}`);
       writeFileSync(other, 'this is no program');
       const { exitCode, all } = await faultline('plan', '--client', other);
@@ -78,15 +79,17 @@ describe.each(Object.keys(TOOLS) as (keyof typeof TOOLS)[])('a client in %s', { 
       expect(exitCode, all).toBe(EXIT.usage);
     });
 
-    it.each([
-      ['a correct store', {}, EXIT.valid],
-      ['one that loses writes', { STALE: '1' }, EXIT.invalid],
-    ])('gets the right verdict on %s, and leaves nothing running', async (_, env, verdict) => {
+    async function expectVerdict(env: Record<string, string>, verdict: number): Promise<void> {
       using store = await startStore(env);
       const { exitCode, all } = await faultline('test', '--at', store.address, ...client, '--time', '3s');
       expect(exitCode, all).toBe(verdict);
       expect(await processesIn(cwd)).toEqual([]);
-    });
+    }
+
+    it('passes a correct store, and leaves nothing running', () => expectVerdict({}, EXIT.valid));
+    it('finds a store that loses writes, and leaves nothing running', longIf(language !== 'python'), () =>
+      expectVerdict({ STALE: '1' }, EXIT.invalid),
+    );
   });
 
   describe.skipIf(obstacle)(titled('with its helper', obstacle), () => {
@@ -107,7 +110,7 @@ describe.each(Object.keys(TOOLS) as (keyof typeof TOOLS)[])('a client in %s', { 
     }, 600_000);
     afterAll(() => held[Symbol.asyncDispose]());
 
-    it('is checked like the template', passChecks);
+    it('is checked like the template', longIf(language === 'java'), passChecks);
 
     it('exports settings, groups and the number of parameters', async () => {
       expect(exports['detectionMs']).toBe(2000);

@@ -71,7 +71,7 @@ describe.skipIf(obstacle !== undefined)(`another build of Node.js${skipped}`, { 
     return { all, history: readFileSync(join(results, 'latest/history.ndjson'), 'utf8') };
   }
 
-  it('finds the bundled service VALID in a short run', async () => {
+  it('finds the bundled service VALID in a short run', { tags: 'long' }, async () => {
     expect((await tested('--nodes 3 --nemesis kill --time 10s --seed 1', 0)).all).toMatch(/\bVALID/);
   });
 
@@ -85,7 +85,7 @@ describe.skipIf(obstacle !== undefined)(`another build of Node.js${skipped}`, { 
     await tested(`--at ${await startShop('')} --app ${APP} --time 2s --seed 1`, 0);
   });
 
-  it('simulates the same history as this Node.js', async () => {
+  it('simulates the same history as this Node.js', { tags: 'long' }, async () => {
     const options = '--cluster sim --seed 5 --time 3s --bug local-read';
     const results = join(folder, 'reference');
     await execa(process.execPath, [BIN, 'test', ...options.split(' '), '--results', results], { reject: false });

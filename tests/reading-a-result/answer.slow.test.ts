@@ -36,9 +36,16 @@ describe('the console output of a run', () => {
       1,
       /✗ INVALID n\d returned \S+ for k\d+, although .* keys affected .* why /,
     ],
-    ['--seed 15 --bug never-steps-down', 1, /✗ INVALID Stuck: .* cause n\d stayed leader although .* next Check/],
     ['--seed 1 --time 2s --nodes 2 --nemesis kill', 2, /\? UNKNOWN cas never succeeded .* cause .* next Run longer/],
   ])('of %s ends with the answer and with steps that work', expectAnswer);
+
+  it('that is stuck ends with the answer and with steps that work', { tags: 'long' }, () =>
+    expectAnswer(
+      '--seed 15 --bug never-steps-down',
+      1,
+      /✗ INVALID Stuck: .* cause n\d stayed leader although .* next Check/,
+    ),
+  );
 
   it('of a search ends with the answer and with steps that work', { tags: 'long' }, () =>
     expectAnswer(

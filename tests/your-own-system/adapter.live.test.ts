@@ -26,6 +26,7 @@ const hasPython = spawnSync('python3', ['--version']).status === 0;
 describe.concurrent("a user's adapter", () => {
   it.skipIf(!hasPython)(
     `may have a client in Python${hasPython ? '' : ' (skipped: there is no python3)'}`,
+    { tags: 'long', timeout: 110_000 },
     async () => {
       const { exitCode, stderr } = await faultline(
         'test',
@@ -40,7 +41,6 @@ describe.concurrent("a user's adapter", () => {
       );
       expect(exitCode, stderr).toBe(0);
     },
-    110_000,
   );
 
   it('can bring a workload and a model that find a violation', async () => {

@@ -145,7 +145,7 @@ it.each([
   expect(exitCode).toBe(code);
 });
 
-it('is not valid after a wrong answer that only the trial of a trusted file got', async () => {
+it('is not valid after a wrong answer that only the trial of a trusted file got', { tags: 'long' }, async () => {
   const source = `${FUNCTIONS} export { read, write }; export const trustClient = true;`;
   const { store, flags } = await target('trusted.mjs', source);
   const set = store.data.set.bind(store.data);

@@ -54,7 +54,7 @@ describe('a client file that exports start', () => {
     expect(await faultline('replay lost/latest --results again', EXIT.invalid)).toContain('lossy');
   });
 
-  it('passes the doctor', async () => {
+  it('passes the doctor', { tags: 'long' }, async () => {
     const output = await faultline(`doctor --client ${clientFile('sound.mjs', 'calm')}`);
     expect(output).toMatch(/Ready: [^]*Next: +\S+ test --client sound.mjs$/m);
   });
@@ -78,7 +78,7 @@ describe('a client file that exports start', () => {
     expect(await faultline(`plan --plugin ${client} --system etcd`)).toMatch(/--client etcd.mjs [^]*--nodes 1 /);
   });
 
-  it('yields to --system', async () => {
+  it('yields to --system', { tags: 'long' }, async () => {
     const client = clientFile('paxos.mjs', 'calm');
     expect(await faultline(`plan --client ${client}`)).toMatch(
       /--seed \d+ --cluster local --client paxos.mjs [^]*--nodes 1 /,

@@ -28,7 +28,7 @@ describe('a store that exits by design', { timeout: 200_000 }, () => {
     expect(exitCode, text).toBe(EXIT.valid);
   });
 
-  it('is INVALID without a long wait if it exits at each start', async () => {
+  it('is INVALID without a long wait if it exits at each start', { tags: 'long' }, async () => {
     const startMs = performance.now();
     const { text } = await test(3_600_000, '', '--nodes 1 --time 5s');
     expect(text).toContain('INVALID n1 exited: "FATAL still registered".');

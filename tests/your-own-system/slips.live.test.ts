@@ -3,6 +3,7 @@ import { describe, it, type ExpectStatic } from 'vitest';
 import { EXIT } from '../../src/errors.js';
 import { faultline, scratchFolder } from '../support/command.js';
 import { CORRECT, LIBERTIES, SLIPS, type Expected, type Slip } from '../fixtures/slips/table.js';
+import { longIf } from '../support/long-runs.js';
 
 type Form = 'adapter' | 'client file';
 type Client = Slip & { readonly isTrusted?: true };
@@ -78,12 +79,14 @@ async function expectNoAccusation(expect: ExpectStatic, form: Form, slip: Slip, 
 function describeSlip(form: Form, slip: Slip): void {
   const { expected } = slip;
   const tierOf = (isLong: boolean) => ({ timeout: 60_000, ...(isLong && { tags: 'long' }) });
-  it(`${slip.name}, and accuses no correct server`, tierOf(slip.isLong === true), ({ expect }) =>
+  // Both forms go through the same trial, so CI gives most slips to one of them.
+  const isRepeated = form === 'adapter' && SLIPS.indexOf(slip) > 4;
+  it(`${slip.name}, and accuses no correct server`, tierOf(slip.isLong === true || isRepeated), ({ expect }) =>
     expectNoAccusation(expect, form, slip, expected),
   );
   // A client whose mistake is named tests nothing.
   if (typeof expected !== 'string') return;
-  it(`${slip.name}, and finds lost writes`, tierOf(!SLIPS.slice(0, 3).includes(slip)), async ({ expect }) => {
+  it(`${slip.name}, and finds lost writes`, tierOf(slip !== SLIPS[0]), async ({ expect }) => {
     const { exitCode, stderr } = await test(form, slip, 'loses');
     expect(exitCode, stderr).toBe(EXIT.invalid);
   });
@@ -100,10 +103,14 @@ describe.concurrent('an adapter that takes a liberty', () => {
 describe.concurrent.each(FORMS)('the trusted %s', { timeout: 60_000 }, (form) => {
   const trusted: Client = { name: 'is trusted', expected: 'valid', isTrusted: true };
 
-  it("leaves it to the load to prove a bug that shows in the trial's first read", async ({ expect }) => {
-    const { exitCode, stderr } = await test(form, trusted, 'invents');
-    expect(exitCode, stderr).toBe(EXIT.invalid);
-  });
+  it(
+    "leaves it to the load to prove a bug that shows in the trial's first read",
+    longIf(form === 'adapter'),
+    async ({ expect }) => {
+      const { exitCode, stderr } = await test(form, trusted, 'invents');
+      expect(exitCode, stderr).toBe(EXIT.invalid);
+    },
+  );
 
   it('accuses no server if it returns 0 after a successful cas', async ({ expect }) => {
     const cas = `if (!(await ask(db, 'POST', key, from + ' ' + to)).ok) throw failed('cas-mismatch'); return 0;`;

@@ -54,7 +54,7 @@ describe.concurrent('a client that blocks its thread', { timeout: 300_000 }, () 
     context.expect([exitCode, verdicts], all).toEqual([EXIT.crash, ['crashed', 'valid']]);
   };
 
-  it('on a program crashes only its run', crashesOneRun("execFileSync('sleep', ['200']);"));
+  it('on a program crashes only its run', { tags: 'long' }, crashesOneRun("execFileSync('sleep', ['200']);"));
   it('in JavaScript crashes only its run', crashesOneRun('sleep(Infinity);'));
   it('in a loop crashes only its run', { tags: 'long' }, crashesOneRun("for (;;) execSync('sleep 1 | cat');"));
 

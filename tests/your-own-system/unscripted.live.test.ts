@@ -194,7 +194,7 @@ describe.concurrent('a client', { timeout: 120_000 }, () => {
     expect([exitCode, output.includes('trustClient')], output).toEqual([verdict, !isTrusted]);
   });
 
-  it('is refused by doctor too', async ({ expect }) => {
+  it('is refused by doctor too', { tags: 'long' }, async ({ expect }) => {
     const source = sourceOf({ workload: 'queue', bodies: HIDES, isFile: true });
     const { exitCode, stdout } = await faultline('doctor', '--client', file('examined.mjs', source), '--nodes', '1');
     expect(stdout).toMatch(/FAILED +errors +.*dequeue hides errors/s);
