@@ -14,7 +14,8 @@ export const survivesPower = true;
 // Badger accepts values up to ValueLogFileSize. Those above the server's ValueThreshold of 1 KiB go to the value log.
 export const valueBytes = 2 ** 20;
 // A cas changes nothing if the key is missing (404), its transaction conflicts (409) or the value differs (412).
-export const handledStatuses = { cas: [404, 409, 412] };
+// Neither does a batch that is too big for the small memtable (413).
+export const handledStatuses = { cas: [404, 409, 412], batch: [413] };
 
 /** @param {{ dataDir: string, listen: (port: string) => Endpoint }} node */
 export function start(node) {
@@ -51,6 +52,26 @@ export async function cas(db, key, from, to, signal) {
 /** @type {(db: Endpoint, key: string, signal: AbortSignal) => Promise<void>} */
 export async function deleteKey(db, key, signal) {
   await ask(db, 'DELETE', key, signal);
+}
+
+/** @type {(db: Endpoint, path: string, signal: AbortSignal, body: unknown) => Promise<Response>} */
+function post({ host, port }, path, signal, body) {
+  return fetch(`http://${host}:${port}/${path}`, { method: 'POST', signal, body: JSON.stringify(body) });
+}
+
+/**
+ * @type {(db: Endpoint, from: string, to: string, limit: number, backward: boolean, signal: AbortSignal) =>
+ *   Promise<unknown>}
+ */
+export async function scan(db, from, to, limit, backward, signal) {
+  const response = await post(db, 'scan', signal, { from, to, limit, backward });
+  return response.json();
+}
+
+/** @type {(db: Endpoint, steps: string[][], signal: AbortSignal) => Promise<void>} */
+export async function batch(db, steps, signal) {
+  const response = await post(db, 'batch', signal, steps);
+  if (response.status === 413) throw failed('too big');
 }
 
 /** @type {(node: Endpoint) => Promise<void>} */

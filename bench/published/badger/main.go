@@ -90,6 +90,64 @@ func (s *store) compareAndSet(key, body []byte) ([]byte, error) {
 	})
 }
 
+// scan returns the pairs from From to before To. A reversed iterator starts at To itself, if that key exists.
+func (s *store) scan(_, body []byte) ([]byte, error) {
+	var query struct {
+		From, To string
+		Limit    int
+		Backward bool
+	}
+	if err := json.Unmarshal(body, &query); err != nil {
+		return nil, err
+	}
+	txn := s.db.NewTransaction(false)
+	defer txn.Discard()
+	iterator := txn.NewIterator(badger.IteratorOptions{Reverse: query.Backward})
+	defer iterator.Close()
+
+	start := query.From
+	if query.Backward {
+		start = query.To
+	}
+	pairs := [][2]string{}
+	for iterator.Seek([]byte(start)); iterator.Valid() && len(pairs) < query.Limit; iterator.Next() {
+		key := string(iterator.Item().Key())
+		if key < query.From || key > query.To {
+			break
+		}
+		if key == query.To {
+			continue
+		}
+		value, err := iterator.Item().ValueCopy(nil)
+		if err != nil {
+			return nil, err
+		}
+		pairs = append(pairs, [2]string{key, string(value)})
+	}
+	return json.Marshal(pairs)
+}
+
+// batch applies steps such as ["write", key, value] and ["deleteKey", key] in one transaction.
+func (s *store) batch(_, body []byte) ([]byte, error) {
+	var steps [][3]string
+	if err := json.Unmarshal(body, &steps); err != nil {
+		return nil, err
+	}
+	return nil, s.db.Update(func(txn *badger.Txn) (err error) {
+		for _, step := range steps {
+			if step[0] == "write" {
+				err = txn.Set([]byte(step[1]), []byte(step[2]))
+			} else {
+				err = txn.Delete([]byte(step[1]))
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
 func (s *store) compact(_, _ []byte) ([]byte, error) {
 	s.flattening.Lock()
 	defer s.flattening.Unlock()
@@ -124,6 +182,8 @@ func statusOf(err error) int {
 		return http.StatusConflict
 	case errors.Is(err, errMismatch):
 		return http.StatusPreconditionFailed
+	case errors.Is(err, badger.ErrTxnTooBig):
+		return http.StatusRequestEntityTooLarge
 	default:
 		return http.StatusInternalServerError
 	}
@@ -154,6 +214,8 @@ func (s *store) routes() http.Handler {
 	mux.Handle("PUT /kv/{key}", handle(s.write))
 	mux.Handle("DELETE /kv/{key}", handle(s.delete))
 	mux.Handle("POST /kv/{key}", handle(s.compareAndSet))
+	mux.Handle("POST /scan", handle(s.scan))
+	mux.Handle("POST /batch", handle(s.batch))
 	mux.Handle("POST /compact", handle(s.compact))
 	return mux
 }

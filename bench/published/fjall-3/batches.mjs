@@ -38,3 +38,11 @@ export async function write(db, key, value, signal) {
 export async function deleteKey(db, key, signal) {
   await ask(db, 'DELETE', `kv/${key}`, signal);
 }
+
+export const scan = (db, from, to, limit, backward, signal) =>
+  ask(db, 'POST', 'scan', signal, [from, to, limit, backward]);
+
+export async function batch(db, steps, signal) {
+  const changes = steps.map(([, key, value = null]) => [key, value]);
+  await ask(db, 'POST', 'batch', signal, changes);
+}

@@ -37,6 +37,14 @@ export async function deleteKey(db, key, signal) {
   await ask(db, 'DELETE', `kv/${key}`, signal);
 }
 
+export const scan = (db, from, to, limit, backward, signal) =>
+  ask(db, 'POST', 'scan', signal, [from, to, limit, backward]);
+
+export async function batch(db, steps, signal) {
+  const changes = steps.map(([, key, value = null]) => [key, value]);
+  await ask(db, 'POST', 'batch', signal, changes);
+}
+
 export const cas = (db, key, from, to, signal) => ask(db, 'POST', `kv/${key}`, signal, { from, to });
 
 export const txn = (db, steps, signal) => ask(db, 'POST', 'txn', signal, steps);

@@ -6,11 +6,11 @@ mod transactions;
 
 use std::path::Path;
 
-use fjall::{KeyspaceCreateOptions, PersistMode, UserValue};
-use serde_json::Value;
+use fjall::{Keyspace, KeyspaceCreateOptions, PersistMode, Readable, UserValue};
+use serde_json::{Value, json};
 
 use batches::Batches;
-use http::Result;
+use http::{Result, Scan};
 use transactions::Transactions;
 
 /// Every commit is synced before it returns.
@@ -28,6 +28,17 @@ fn decode(stored: Option<UserValue>) -> Result<Value> {
         Some(bytes) => Ok(serde_json::from_slice(&bytes)?),
         None => Ok(Value::Null),
     }
+}
+
+fn scan(snapshot: &impl Readable, values: &Keyspace, (from, to, limit, backward): Scan) -> Result<Value> {
+    let mut range = snapshot.range(values, from..to);
+    std::iter::from_fn(|| if backward { range.next_back() } else { range.next() })
+        .take(limit)
+        .map(|guard| {
+            let (key, bytes) = guard.into_inner()?;
+            Ok(json!([str::from_utf8(&key)?, decode(Some(bytes))?]))
+        })
+        .collect()
 }
 
 fn main() -> Result<()> {

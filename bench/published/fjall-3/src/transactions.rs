@@ -1,6 +1,7 @@
 //! Writes with optimistic transactions. A conflict gets the status 409.
 //!
 //! GET, PUT and DELETE act on the key in the path, and POST does a compare-and-set on it.
+//! POST /scan reads a range of keys, and POST /batch changes several keys at once.
 //! POST /txn runs a transaction on lists.
 
 use std::error::Error;
@@ -12,8 +13,8 @@ use fjall::{Conflict, OptimisticTxDatabase, OptimisticTxKeyspace, OptimisticWrit
 use serde_json::Value;
 use tiny_http::Method;
 
-use crate::http::{Answer, Result, Store};
-use crate::{DURABILITY, decode, keyspace_options};
+use crate::http::{Answer, Changes, Result, Store};
+use crate::{DURABILITY, decode, keyspace_options, scan};
 
 /// A step is "r", "append" or "pause", a key, and the element to append or the milliseconds to wait.
 type Step = (String, Option<String>, Value);
@@ -61,6 +62,13 @@ impl Transactions {
         Ok(true)
     }
 
+    fn apply(&self, transaction: &mut OptimisticWriteTx, changes: Changes) -> Result<()> {
+        changes.iter().try_for_each(|(key, value)| match value {
+            Some(value) => self.put(transaction, key, value),
+            None => self.delete(transaction, key),
+        })
+    }
+
     /// Returns the list that each read saw.
     fn run(&self, transaction: &mut OptimisticWriteTx, steps: Vec<Step>) -> Result<Vec<Value>> {
         let mut lists = Vec::new();
@@ -88,6 +96,13 @@ impl Store for Transactions {
     fn answer(&self, method: &Method, path: &str, body: Value) -> Result<Answer> {
         match (method, path) {
             (Method::Post, "/txn") => self.commit(|transaction| self.run(transaction, serde_json::from_value(body)?)),
+            (Method::Post, "/scan") => {
+                let pairs = scan(&self.db.read_tx(), self.values.as_ref(), serde_json::from_value(body)?)?;
+                Ok((200, pairs))
+            }
+            (Method::Post, "/batch") => {
+                self.commit(|transaction| self.apply(transaction, serde_json::from_value(body)?))
+            }
             (Method::Get, key) => Ok((200, self.get(&self.db.read_tx(), key)?)),
             (Method::Put, key) => self.commit(|transaction| self.put(transaction, key, &body)),
             (Method::Post, key) => self.commit(|transaction| self.cas(transaction, key, &body["from"], &body["to"])),

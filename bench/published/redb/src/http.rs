@@ -15,7 +15,14 @@ pub type Result<T> = std::result::Result<T, Box<dyn Error + Send + Sync>>;
 /// The answer to a request, which is a status and a body.
 pub type Answer = (u16, Value);
 
+/// The body of a scan: its first key, the key after its last, the most pairs to return, and whether to go backward.
+pub type Scan = (String, String, usize, bool);
+
+/// The body of a batch: keys and their new values. A key without a value is deleted.
+pub type Changes = Vec<(String, Option<Value>)>;
+
 pub trait Store: Sync {
+    /// The path of a request for /kv/KEY is just the key.
     fn answer(&self, method: &Method, path: &str, body: Value) -> Result<Answer>;
 
     /// Returns whether the library must be opened again after this error.
@@ -44,7 +51,8 @@ pub fn serve<S: Store>(address: &str, store: &S) -> Result<()> {
 }
 
 fn handle<S: Store>(mut request: Request, store: &S, broken: &AtomicBool) {
-    let result = read_body(&mut request).and_then(|body| store.answer(request.method(), request.url(), body));
+    let result = read_body(&mut request)
+        .and_then(|body| store.answer(request.method(), request.url().trim_start_matches("/kv/"), body));
     let (status, body) = result.unwrap_or_else(|error| {
         eprintln!("{} {}: {error}", request.method(), request.url());
         if S::is_fatal(error.as_ref()) {

@@ -1,6 +1,7 @@
 //! Puts one table of redb behind HTTP. The arguments are the address and the data folder.
 //!
 //! GET, PUT and DELETE act on the key in the path, and POST does a compare-and-set on it.
+//! POST /scan reads a range of keys, and POST /batch changes several keys at once.
 //! POST /txn runs a transaction on lists, and POST /compact compacts the file.
 
 mod api;
@@ -12,10 +13,10 @@ use std::sync::RwLock;
 
 use redb::{CommitError, CompactionError, StorageError, TableError, TransactionError};
 use redb::{Database, ReadOnlyTable, ReadableTable, Table, TableDefinition};
-use serde_json::Value;
+use serde_json::{Value, json};
 use tiny_http::Method;
 
-use http::{Answer, Result, Store};
+use http::{Answer, Changes, Result, Scan, Store};
 
 type Text = &'static str;
 
@@ -78,6 +79,8 @@ impl Store for Redb {
         let result = match (method, path) {
             (Method::Post, "/txn") => self.transact(serde_json::from_value(body)?)?.into(),
             (Method::Post, "/compact") => api::compact(&mut self.0.write().unwrap())?.into(),
+            (Method::Post, "/scan") => self.read(|table| scan(table, serde_json::from_value(body)?))?,
+            (Method::Post, "/batch") => self.write(|table| batch(table, serde_json::from_value(body)?))?.into(),
             (Method::Get, key) => self.read(|table| get(table, key))?,
             (Method::Put, key) => self.write(|table| put(table, key, &body))?.into(),
             (Method::Post, key) => self.write(|table| cas(table, key, &body["from"], &body["to"]))?.into(),
@@ -115,6 +118,27 @@ fn cas(table: &mut Table<Text, Text>, key: &str, from: &Value, to: &Value) -> Re
     }
     put(table, key, to)?;
     Ok(true)
+}
+
+fn scan(table: &impl ReadableTable<Text, Text>, (from, to, limit, backward): Scan) -> Result<Value> {
+    let mut range = table.range(from.as_str()..to.as_str())?;
+    std::iter::from_fn(|| if backward { range.next_back() } else { range.next() })
+        .take(limit)
+        .map(|pair| {
+            let (key, text) = pair?;
+            Ok(json!([key.value(), serde_json::from_str::<Value>(text.value())?]))
+        })
+        .collect()
+}
+
+fn batch(table: &mut Table<Text, Text>, changes: Changes) -> Result<()> {
+    for (key, value) in changes {
+        match value {
+            Some(value) => put(table, &key, &value)?,
+            None => drop(table.remove(key.as_str())?),
+        }
+    }
+    Ok(())
 }
 
 fn main() -> Result<()> {
