@@ -1,15 +1,15 @@
-// Both client files use these functions to start the server and to call it.
+// The client files use these functions to start the server and to call it.
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const built = (name) => fileURLToPath(new URL(`target/${name}`, import.meta.url));
 
-/** Returns the command line of a node whose JDBC URL has the given settings. */
-export function serverCommand(node, settings) {
+/** Returns the command line of a node whose JDBC URL has the given settings, and by default names a file. */
+export function serverCommand(node, settings, database = join(node.dataDir, 'db')) {
   const { host, port } = node.listen('client');
   const classPath = [built('classes'), built('h2.jar')].join(delimiter);
   // H2 2.x always works as with MVCC and MULTI_THREADED, and no longer knows these settings.
-  const url = [`jdbc:h2:${join(node.dataDir, 'db')}`, 'IGNORE_UNKNOWN_SETTINGS=TRUE', ...settings].join(';');
+  const url = [`jdbc:h2:${database}`, 'IGNORE_UNKNOWN_SETTINGS=TRUE', ...settings].join(';');
   return ['java', '-cp', classPath, 'Server', host, String(port), url];
 }
 
