@@ -207,3 +207,20 @@
   counts: >-
     A committed row, never deleted, is missing from queries, or updates of it change 0 rows, on 1.4.197.
   uses: A table with a text primary key, with MULTI_THREADED=TRUE.
+# These bugs belong to no blind test, because the author of their clients knew them.
+- name: rocksdb-4990
+  system: rocksdb
+  client: adapter.mjs
+  broken: 6.6.4
+  fixed: 11.14.0
+  report: https://github.com/facebook/rocksdb/issues/4990
+  symptom: After a failed sync of its manifest, the database does not open, because a table that it names was deleted.
+  uses: Keys and values, with synced writes and manual compactions.
+- name: surrealkv-380
+  system: surrealkv
+  client: adapter.mjs
+  broken: 0.21.0
+  fixed: 0.21.1
+  report: https://github.com/surrealdb/surrealkv/pull/380
+  symptom: A backward scan over a long run of deleted keys overflows the stack.
+  uses: Transactions, deletes and scans in both directions.
