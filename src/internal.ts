@@ -74,7 +74,7 @@ export {
 } from './history/crash-points.js';
 export { holdsData } from './history/data-files.js';
 export { copyOf, mapLeaves, notData, withoutBigints } from './history/data.js';
-export * from './history/deletes.js';
+export * from './history/shaped-keys.js';
 export * from './history/key-value.js';
 export { ExactNumber, exactNumber, isNumber, wholeNumber } from './history/exact-number.js';
 export {

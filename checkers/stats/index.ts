@@ -1,4 +1,5 @@
 import {
+  BATCH,
   changesData,
   DELETE_KEY,
   faultsOf,
@@ -36,8 +37,8 @@ import {
 import { nameAt } from '../shared/rows.js';
 import { because, evidenceIn, unansweredWords, unjudgedWords, type Evidence, type Unanswered } from './evidence.js';
 
-/** Deletes are few, so in a short run all may meet a fault. Their own checker then says that no key was deleted. */
-const MAY_GO_UNANSWERED = new RegExp(`^${DELETE_KEY}$`);
+/** These come in short phases, so in a short run all may meet a fault. Their own checker says what was tested. */
+const MAY_GO_UNANSWERED = new RegExp(`^(${DELETE_KEY}|${BATCH})$`);
 
 /** Outcomes and latencies of a group of operations. */
 export interface Figures extends Outcomes {

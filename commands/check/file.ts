@@ -1,6 +1,5 @@
 import { isUsageError } from '../../src/errors.js';
-import { isDoomed } from '../../src/history/deletes.js';
-import { DELETE_KEY } from '../../src/history/key-value.js';
+import { isShaped } from '../../src/history/shaped-keys.js';
 import { withoutKeys } from '../../src/history/table/without-keys.js';
 import { OUTCOME, type OpTable } from '../../src/history/table/index.js';
 import { Ties } from '../../src/history/ties.js';
@@ -249,11 +248,11 @@ async function readAs(
     return undefined;
   }
   const { torn, initial, mapping, places } = read;
-  const hasDoomedKeys = read.table.isOfRun === true && read.table.names.includes(DELETE_KEY);
-  const kept = hasDoomedKeys ? withoutKeys(read.table, isDoomed) : read.table;
+  const hasShapedKeys = read.table.isOfRun === true && read.table.keys.some(isShaped);
+  const kept = hasShapedKeys ? withoutKeys(read.table, isShaped) : read.table;
   const table = withUnknownResults(kept, reading.row.sequential, options.init?.value);
-  if (hasDoomedKeys)
-    notice(context, `faultline: ${prefix}the keys that the run deleted are left out; check its folder to judge them`);
+  if (hasShapedKeys)
+    notice(context, `faultline: ${prefix}the keys of the changing load are left out; check its folder to judge them`);
   assertSessions(table, level, reading.row.isLog);
   warnOfTornLine(torn, context, prefix);
   for (const warning of mapping === undefined ? [] : mappingWarnings(mapping))
@@ -261,7 +260,7 @@ async function readAs(
   return {
     name: nameOf(source, options),
     table,
-    events: hasDoomedKeys ? events?.filter(({ key }) => !isDoomed(key)) : events,
+    events: hasShapedKeys ? events?.filter(({ key }) => !isShaped(key)) : events,
     mapping,
     places,
     initial: options.init === undefined ? initial : undefined,

@@ -47,8 +47,8 @@ export function protocolOf(name: string | undefined): string | undefined {
   return WITHOUT_CLIENT.find((database) => database.name === name)?.speaks;
 }
 
-export { deletes } from '../../checkers/deletes/index.js';
-export { onOtherKeys } from '../../checkers/deletes/other-keys.js';
+export { keyValue } from '../../checkers/key-value/index.js';
+export { onOtherKeys } from '../../checkers/key-value/other-keys.js';
 export { LOSS_SYMPTOMS } from '../../checkers/lost/symptoms.js';
 export { PROMISES } from './models.js';
 export {

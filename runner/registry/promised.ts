@@ -2,7 +2,7 @@ import { usageError } from '../../src/options/option-spec.js';
 import type { Checker } from '../../src/plugin/checker.js';
 import type { System } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
-import { checkerOf, deletes, onOtherKeys, workloads } from './built-ins.js';
+import { checkerOf, keyValue, onOtherKeys, workloads } from './built-ins.js';
 import { promisesOf } from './models.js';
 import { isDelivery, isLevel, knows, LINEARIZABLE, promiseName, spelledPromise, STRICT } from './promises.js';
 import { orList } from '../shared/text.js';
@@ -31,15 +31,19 @@ export function promisedCheckers(workload: Workload, promise: string | undefined
   );
 }
 
-/** The same for a run, which may also have deleted keys. A weaker promise says nothing about those. */
+/** The same for a run, which may also have shaped keys. A weaker promise says nothing about those. */
 export function plannedCheckers(
   workload: Workload,
-  plan: { readonly promise?: string | undefined; readonly deletes?: boolean },
+  plan: {
+    readonly promise?: string | undefined;
+    readonly deletes?: boolean;
+    readonly rangeOperations?: readonly string[];
+  },
 ): readonly Checker[] {
   const promised = promisedCheckers(workload, plan.promise);
-  if (plan.deletes !== true) return promised;
+  if (plan.deletes !== true && plan.rangeOperations === undefined) return promised;
   const others = promised.map(onOtherKeys);
-  return (plan.promise ?? LINEARIZABLE) === LINEARIZABLE ? [...others, deletes] : others;
+  return (plan.promise ?? LINEARIZABLE) === LINEARIZABLE ? [...others, keyValue] : others;
 }
 
 /** A promise as a noun: "sequential consistency", "read-committed". */

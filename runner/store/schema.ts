@@ -147,6 +147,8 @@ export const planSchema = z.object({
   keepsLastWrites: z.boolean().exactOptional(),
   /** Whether the workload also writes keys that it then deletes and reads again. */
   deletes: z.boolean().exactOptional(),
+  /** Those of `scan` and `batch` that the workload uses. */
+  rangeOperations: z.array(z.string()).readonly().exactOptional(),
   /** Whether the run ends by comparing the nodes' own copies of its keys. */
   comparesReplicas: z.boolean().exactOptional(),
   /** Says why deletes or the nodes' own copies were not tested. */

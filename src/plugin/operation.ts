@@ -1,5 +1,6 @@
 /** What a workload says about each of its operations. */
 import type { ReadOnly } from '../history/changes.js';
+import type { Op } from '../history/op.js';
 
 /** All that faultline knows of one operation, besides the generator that calls it and the checkers that judge it. */
 export interface WorkloadOperation extends OperationForm {
@@ -12,6 +13,16 @@ export interface WorkloadOperation extends OperationForm {
    * default, that holds for `read`, `readReplica` and a `txn` whose steps only read.
    */
   readonly readOnly?: ReadOnly;
+  /** Set if the history has a shorter form of its argument and its result than the client. */
+  readonly packing?: Packing;
+}
+
+/** Converts between those two forms. `call` is as the generator has made it. */
+export interface Packing {
+  /** Returns the client's argument. */
+  unpack(call: Pick<Op, 'key' | 'value'>): unknown;
+  /** Returns the value to record for a success. */
+  pack(call: Pick<Op, 'key' | 'value'>, result: unknown): unknown;
 }
 
 /** The operations of a workload by name. */
@@ -32,10 +43,10 @@ export interface OperationForm {
   /**
    * Converts what a driver returns to a number or null, or to a list of numbers, which may be `unordered`. For a
    * transaction, it applies to the reads. An `identifier` may also be bytes or a driver's own class. An `offset` and
-   * `records` are those of a log, and are converted for every kind of client. With `ignored`, the argument is recorded.
-   * By default, the result is recorded as it is.
+   * `records` are those of a log, and are converted for every kind of client. `pairs` are the keys and numbers of a
+   * scan. With `ignored`, the argument is recorded. By default, the result is recorded as it is.
    */
-  readonly result?: 'number' | 'list' | 'unordered' | 'identifier' | 'offset' | 'records' | 'ignored';
+  readonly result?: 'number' | 'list' | 'unordered' | 'identifier' | 'offset' | 'records' | 'pairs' | 'ignored';
   /** Makes the result a yes or no. A no is recorded as a failure with this error code. */
   readonly refusal?: string;
   /**

@@ -125,8 +125,12 @@ export interface ClientAdapter<Options = unknown> {
   teardown?(run: Run<Options>): Promise<void>;
   /** The operations that the client supports. Defaults to all operations of the system's workloads. */
   readonly operations?: readonly string[];
-  /** Returns true if a run cannot have `deleteKey` or `readReplica`, although `operations` lists it. */
+  /** Returns true if a run cannot have `deleteKey`, `scan`, `batch` or `readReplica`, although `operations` lists it. */
   withholds?(f: string, run: { workload: string; options: unknown; isSimulated: boolean }): boolean;
+  /** Returns whether keys may have 170 characters. Otherwise they have at most 20. Called after `setup`. */
+  takesLongKeys?(run: Run<Options>): boolean;
+  /** Set by a client file that turns values into text of up to this length. A batch must fit it as a whole. */
+  readonly valueBytes?: number;
   /** The workload of a first run on real nodes whose data is disposable, if the options fit it. */
   readonly preferredWorkload?: string;
   /** Returns sentences that say what a valid run of this workload has left untested, and how to test it. */
@@ -211,6 +215,8 @@ export interface Run<Options = unknown> {
   readonly rereads?: boolean;
   /** Asks a built-in workload to delete some keys with the client's `deleteKey`, and to read them again later. */
   readonly deletes?: boolean;
+  /** Those of the client's `scan` and `batch` that it should use on such keys. */
+  readonly rangeOperations?: readonly string[];
   /** See `System.leaseMs`. */
   readonly leaseMs?: number;
   /** Whether faults may destroy files on only a minority of the nodes (the default) or on a majority. */

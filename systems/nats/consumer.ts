@@ -1,4 +1,4 @@
-import { failed, FaultlineError, isDoomed, isRecord, messageOf, type Key } from '../../src/internal.js';
+import { failed, FaultlineError, isShaped, isRecord, messageOf, type Key } from '../../src/internal.js';
 import type { NatsConnection } from './connection.js';
 import { ask, recordOf, subjectOf, valueIn } from './stream.js';
 import type { Message } from './wire.js';
@@ -73,7 +73,7 @@ export async function messagesUpTo(
 ): Promise<readonly unknown[]> {
   const { name, server } = await createReader(nats, key, 0, signal);
   const values = await valuesUpTo(nats, name, sequence, signal);
-  if (values.length === 0 || !isDoomed(key)) return values;
+  if (values.length === 0 || !isShaped(key)) return values;
   // A replica that was behind may have delivered them before it applied their purge. By now, it has caught up.
   return await valuesUpTo(nats, await createReaderAt(nats, key, server, signal), sequence, signal);
 }

@@ -12,6 +12,7 @@ import type { Identity } from './calling.js';
 import { describeError, redact } from './error-text.js';
 import { withoutPrefix } from './log-transactions.js';
 import { mistake, orTrustClient } from './mistake.js';
+import { withoutKeyPrefix } from './ranges.js';
 import { resultOf } from './rules.js';
 import type { ClientFileSession } from './session.js';
 import { argumentsOf, numberOf, numberOfText, outcomeOf } from './values.js';
@@ -181,6 +182,8 @@ function interpret(session: ClientFileSession, call: Call, returned: unknown): O
   const form = session.formOf(call.f);
   const result = session.file.adapter?.spelledOut(form, call, returned) ?? returned;
   const outcome = converted(session, call, result);
+  if (form.result === 'pairs' && outcome.type === 'ok')
+    return { ...outcome, value: withoutKeyPrefix(outcome.value, session.storedKey('')) };
   if (form.refusal === undefined || outcome.type === 'info') return outcome;
   return session.affirmations.weigh(call.f, returned, outcome, session.isOnTrial);
 }

@@ -1,6 +1,7 @@
 /** The order in which a user's client is set up and tried. `trial.ts` has the single steps. */
 import { hasDisposableData } from '../../src/control/ownership.js';
 import { FaultlineError } from '../../src/errors.js';
+import { BATCH, DELETE_KEY, SCAN } from '../../src/history/key-value.js';
 import { FOLLOWED_PARTITION } from '../../src/history/log/followers.js';
 import { canPromise } from '../../runner/registry/built-ins.js';
 import { STRICT } from '../../runner/registry/promises.js';
@@ -24,6 +25,7 @@ export async function prepare(session: ClientFileSession, signal: AbortSignal): 
   if (relayed !== undefined) await trial.requireAddress(relayed);
   try {
     await tryOperations(trial, session);
+    await tryShapedKeys(trial, session);
   } catch (error) {
     if (!(error instanceof FaultlineError) || error.code !== WRONG_ANSWER) throw error;
     const blamesServer = session.file.isTrusted || (await trial.passesAtTimes());
@@ -66,6 +68,15 @@ async function tryOperations(trial: ClientFileTrial, session: ClientFileSession)
   if (sizes !== undefined) await trial.retry(() => trial.tryLargestValues(sizes), 'the trial', LARGEST_VALUES_MS);
   await trial.retry(() => trial.refusePartialCommits());
   if (session.functions['remove'] !== undefined && session.keys.size > 0) await trial.retry(() => trial.remove(key));
+}
+
+async function tryShapedKeys(trial: ClientFileTrial, session: ClientFileSession): Promise<void> {
+  const { workload, run } = session;
+  if (workload.operations[SCAN]?.packing === undefined || run.promise !== undefined) return;
+  const hasRanges = session.has(SCAN) || session.has(BATCH);
+  if (hasRanges) await trial.retry(() => trial.tryScansAndBatches());
+  const hasLargeShapes = (hasRanges || session.has(DELETE_KEY)) && hasDisposableData(run.cluster);
+  session.takesLongKeys = hasLargeShapes && (await trial.takesLongKeys());
 }
 
 /** Resolves once the operations have worked at any node. Whether they are sound is left to `prepare`. */

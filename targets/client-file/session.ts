@@ -1,7 +1,9 @@
 import { clientNodes, labelOf, type Cluster, type Endpoint, type Node } from '../../src/control/cluster.js';
+import { hasDisposableData } from '../../src/control/ownership.js';
 import { FaultlineError, isUsageError } from '../../src/errors.js';
 import { asRefusal, looksLikeFailure } from '../../src/history/answered.js';
 import { changesData } from '../../src/history/changes.js';
+import { isShaped } from '../../src/history/shaped-keys.js';
 import { Failed, looksLikeTypo, messageWithPlace, opErrorOf } from '../../src/plugin/client-errors.js';
 import type { Call } from '../../src/plugin/client.js';
 import { partialIn } from '../../src/plugin/log-transactions.js';
@@ -26,6 +28,7 @@ import { mistake, show, USE_ADDRESS } from './mistake.js';
 import { clientPortOf, fileNode, isCopy, isLoopback, leadsTo, nodesMatching } from './nodes.js';
 import { withPauseStep } from './pause-step.js';
 import { PrimarySearch } from './primary.js';
+import { withStoredKeys } from './ranges.js';
 import { Affirmations, doubtAboutFailure, missingAwait, typo, type Answer } from './rules.js';
 import { Setups } from './setups.js';
 import { SIZED_WORKLOADS, ValueSizes } from './value-sizes.js';
@@ -74,6 +77,8 @@ export class ClientFileSession {
   isOnTrial = true;
   /** The wrong answer that has ended the trial, if the server is to blame for it. */
   wrongAnswer: string | undefined;
+  /** Whether the trial has shown that the system keeps long keys apart. */
+  takesLongKeys = false;
   readonly #port: string;
   readonly #hosts: Disposable;
   readonly #heldProgram: AsyncDisposable | undefined;
@@ -153,18 +158,29 @@ export class ClientFileSession {
   /** The call with the keys and values that the file sees. The keys that it writes are noted for `remove`. */
   asStored(call: Call): Call {
     if (this.file.adapter !== undefined) return call;
+    if (this.workload.operations[call.f]?.packing !== undefined) return this.#withStoredKeys(call);
     const { keyless = false, isName = false, spansPartitions = false } = this.formOf(call.f);
     if (spansPartitions) return withPrefix(call, this.storedKey(''));
     const value = isName ? this.storedKey(String(call.value)) : call.value;
     if (keyless) return { f: call.f, value };
     const isWrite = this.isWrite(call);
     const sized = this.sizes?.withTexts(call) ?? call;
-    const stored = withKeys(isName ? { ...call, value } : sized, this.workload.name, (key) => {
-      const name = this.storedKey(key);
-      if (isWrite) this.keys.add(name);
-      return name;
-    });
+    const stored = withKeys(isName ? { ...call, value } : sized, this.workload.name, (key) => this.#use(key, isWrite));
     return withPauseStep(stored, call.pauseMs);
+  }
+
+  #withStoredKeys(call: Call): Call {
+    return withStoredKeys(call, {
+      keyOf: (key, isChanged) => this.#use(key, isChanged),
+      valueOf: (value, key) => this.sizes?.withTexts({ f: 'write', key, value }).value ?? value,
+    });
+  }
+
+  /** Shaped keys are too many to remove one by one from nodes that are thrown away. */
+  #use(key: string, isChanged: boolean): string {
+    const name = this.storedKey(key);
+    if (isChanged && !(hasDisposableData(this.run.cluster) && isShaped(key))) this.keys.add(name);
+    return name;
   }
 
   /** Runs work on behalf of the runner. Its errors name the file, and lose their passwords and their cause. */

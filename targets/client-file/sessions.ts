@@ -43,6 +43,7 @@ export class Sessions {
       uncheckedOperations: (run) => (file.isTrusted ? [] : (this.at(run.cluster.nodes)?.loadTrial.unchecked ?? [])),
       wrongAnswerInTrial: (run) => this.at(run.cluster.nodes)?.wrongAnswer,
       stuckClient: (run, callMs) => this.in(run, (session) => stuckClient(suspectOf(session), callMs)),
+      takesLongKeys: (run) => this.at(run.cluster.nodes)?.takesLongKeys === true,
       routes: (run) => this.at(run.cluster.nodes)?.routes ?? file.adapter?.routes ?? false,
       open: ({ node, ...identity }, run, signal) =>
         this.in(run, async (session) => {

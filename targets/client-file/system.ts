@@ -37,7 +37,7 @@ export function systemOf(file: ClientFile): DeployedSystem {
     client: {
       ...sessions.client,
       operations: [...new Set(names)],
-      ...defined({ preferredWorkload: preferredWorkloadOf(file) }),
+      ...defined({ preferredWorkload: preferredWorkloadOf(file), valueBytes: file.valueBytes }),
       untestedIn: (workload) => untestedIn(file, workload),
       withholds: (f, { workload }) => file.workloads[workload]?.[f] === undefined,
       isUntried: ({ workload }) => !file.isTrusted && !workloads[workload]?.trial?.length,

@@ -27,6 +27,7 @@ import { freshCopyOf } from './fresh-copy.js';
 import { mistake, orTrustClient, show, USE_ADDRESS } from './mistake.js';
 import { isCopy } from './nodes.js';
 import { behindRelays, outagesOf } from './outages.js';
+import { longKeyScript, rangeScript } from './ranges.js';
 import type { ClientFileSession, Hook } from './session.js';
 import { hasPlainKeys, isEmpty, isRight, preparationOf, scriptOf, whileRunning } from './trial-script.js';
 import type { ValueSizes } from './value-sizes.js';
@@ -281,6 +282,29 @@ export class ClientFileTrial {
       const message = `with values of ${plural(sizes.largest, 'byte')}, ${error.message}`;
       const named = setback(message, LOWER_SIZE, error.code);
       throw isUsageError(error) ? error : named;
+    }
+  }
+
+  async tryScansAndBatches(): Promise<void> {
+    const node = this.#writer ?? this.#home;
+    await this.#withClient(node, async (client) => {
+      for (const step of rangeScript((f) => this.session.has(f))) await this.#expect(client, node, step.key, step);
+    });
+  }
+
+  /** A system may refuse long keys or cut them off, and then simply gets none. */
+  async takesLongKeys(): Promise<boolean> {
+    const node = this.#writer ?? this.#home;
+    try {
+      return await this.#withClient(node, async (client) => {
+        for (const step of longKeyScript())
+          if (!isRight(this.session, step, await this.#perform(client, node, step.key, step))) return false;
+        return true;
+      });
+    } catch (error) {
+      this.signal.throwIfAborted();
+      this.session.log(`the load has only short keys: ${describeError(error)}`);
+      return false;
     }
   }
 

@@ -3,10 +3,10 @@
  * compares equal texts and a replay writes the same bytes.
  */
 import { isReadStep, stepsOf, TRANSACTION } from '../../src/history/changes.js';
-import { FIRST_DOOMED_VALUE } from '../../src/history/deletes.js';
+import { familyOf } from '../../src/history/shaped-keys.js';
 import type { Call } from '../../src/plugin/client.js';
 import type { TrialStep } from '../../src/plugin/workload.js';
-import { Random } from '../../src/random/random.js';
+import { mix32, Random } from '../../src/random/random.js';
 import { LONGEST_TEXT, textFor } from './value-text.js';
 
 /** The workloads whose values become text. */
@@ -31,8 +31,6 @@ const OVERHEAD = 128;
 const LIST_LENGTH = { most: 128, usual: 16 };
 /** The transactions on one group of lists write about as many bytes as this many operations on registers. */
 const OPERATIONS_PER_GROUP = 30;
-/** The keys that get deleted have their own numbers. There is about one for this many operations. */
-const OPERATIONS_PER_DOOMED_KEY = 10;
 /** What a list of one element may add to it, such as brackets and quotes. */
 const LIST_OVERHEAD = 16;
 
@@ -69,6 +67,8 @@ export class ValueSizes {
 
   /** Replaces the numbers that a call stores or compares with their texts. */
   withTexts(call: Call): Call {
+    const family = familyOf(call.key);
+    if (family !== undefined) return { ...call, value: this.#shapedText(call.value, family.valueBytes) };
     const steps = stepsOf(call);
     if (steps === undefined) return { ...call, value: this.#registerTexts(call.value) };
     const value = steps.map((step) => {
@@ -83,8 +83,13 @@ export class ValueSizes {
   #registerTexts(value: unknown): unknown {
     if (Array.isArray(value)) return value.map((each) => this.#registerTexts(each));
     if (typeof value !== 'number') return value;
-    const position = value < FIRST_DOOMED_VALUE ? value : (value - FIRST_DOOMED_VALUE) * OPERATIONS_PER_DOOMED_KEY;
-    return this.#text(value, this.#draw(position, value));
+    return this.#text(value, this.#draw(value, value));
+  }
+
+  /** Most values of a family are far shorter than its longest, with a mean of a quarter of that. */
+  #shapedText(value: unknown, mostBytes: number): unknown {
+    if (typeof value !== 'number') return value;
+    return this.#text(value, Math.floor(Math.min(mostBytes, this.#limit) * (mix32(value) / 2 ** 32) ** 3));
   }
 
   /** The elements of a list are equally long, so it grows through many sizes. Groups are named k0, k1 and so on. */

@@ -2,6 +2,7 @@ import { asRefusal } from '../../src/history/answered.js';
 import { isReadStep, stepsOf, type TransactionStep } from '../../src/history/changes.js';
 import { notData } from '../../src/history/data.js';
 import { isRecord } from '../../src/history/is-record.js';
+import { SCAN, type ScanRange } from '../../src/history/key-value.js';
 import { JOIN, type Membership } from '../../src/history/log/transactions.js';
 import { rangeStepsOf } from '../../src/history/ranges.js';
 import type { Call, Outcome } from '../../src/plugin/client.js';
@@ -11,6 +12,7 @@ import type { OperationForm } from '../../src/plugin/operation.js';
 import { mistake, show } from './mistake.js';
 import { withoutPauseResult } from './pause-step.js';
 import { completedRanges } from './range-results.js';
+import { pairsOf } from './ranges.js';
 import { numberInText } from './value-text.js';
 
 type Named = Map<string, unknown> | Readonly<Record<string, unknown>>;
@@ -47,6 +49,8 @@ export function withKeys(call: Call, fallback: string, rename: (key: string) => 
 export function argumentsOf(form: OperationForm, { f, key, value }: Call): readonly unknown[] {
   const { parameters = [], spansPartitions = false } = form;
   if (spansPartitions && f === JOIN) return [(value as Membership).keys, (value as Membership).group];
+  if (f === SCAN && form.result === 'pairs')
+    return parameters.map((name) => (value as ScanRange)[name as keyof ScanRange]);
   if (key === undefined) return value === null ? [] : [value];
   if (parameters.length > 2 && Array.isArray(value)) return [key, ...(value as unknown[])];
   return value === null ? [key] : [key, value];
@@ -96,6 +100,8 @@ function valueOf(form: OperationForm, { f, value }: Call, result: unknown, toNum
     case 'offset':
     case 'records':
       return logResult(form.result, f, result);
+    case 'pairs':
+      return pairsOf(f, result, toNumber);
     case 'number':
       return toNumber(f, result);
     case 'list':

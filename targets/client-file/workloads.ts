@@ -1,6 +1,6 @@
 /** Finds the workloads whose operations a client file exports, and refuses the mistakes that show without a run. */
 import { distance } from 'fastest-levenshtein';
-import { DELETE_KEY } from '../../src/history/key-value.js';
+import { BATCH, DELETE_KEY, SCAN } from '../../src/history/key-value.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { READ_REPLICA } from '../../src/history/replicas.js';
 import { requiredIn, type OperationForm } from '../../src/plugin/operation.js';
@@ -210,7 +210,7 @@ function spanningIn({ operations }: Workload): readonly string[] {
 /** The operations that show which workload a file means. A name such as `ack` says nothing by itself. */
 function tellingNames(workload: Workload): readonly string[] {
   const { operations } = workload;
-  const vague = [DELETE_KEY, READ_REPLICA, ...spanningIn(workload)];
+  const vague = [DELETE_KEY, SCAN, BATCH, READ_REPLICA, ...spanningIn(workload)];
   const isTelling = (f: string): boolean => !vague.includes(f) && operations[f]?.follows === undefined;
   return Object.keys(operations).filter((f) => operations[f]?.optional !== true || isTelling(f));
 }

@@ -1,8 +1,9 @@
 import { DELETE_KEY, READ_REPLICA, type Workload } from '../../src/internal.js';
-import { DELETE_OPERATION, deleteTrial, withDeletes } from '../shared/deletes.js';
 import { finalPhase } from '../shared/final-phase.js';
 import { replicaOperation, replicaTrial } from '../shared/replicas.js';
 import { ONE_READS, readsAndChanges } from '../shared/rotating-keys.js';
+import { withShapes } from '../shared/shapes/load.js';
+import { DELETE_OPERATION, deleteTrial } from '../shared/shapes/operations.js';
 import { A, B, C, calls, readBack, readOperation, unwritten, writeOperation } from '../shared/trial.js';
 
 /**
@@ -23,7 +24,7 @@ export const appendWorkload: Workload = {
     [READ_REPLICA]: replicaOperation('list'),
   },
   generator: (run) =>
-    withDeletes(
+    withShapes(
       run,
       'append',
       readsAndChanges(run, ({ serial }) => ({ f: 'append', value: serial })),

@@ -1,8 +1,9 @@
-import { DELETE_KEY, READ_REPLICA, type Workload } from '../../src/internal.js';
-import { DELETE_OPERATION, deleteTrial, withDeletes } from '../shared/deletes.js';
+import { BATCH, DELETE_KEY, READ_REPLICA, SCAN, type Workload } from '../../src/internal.js';
 import { finalPhase } from '../shared/final-phase.js';
 import { replicaOperation, replicaTrial } from '../shared/replicas.js';
 import { ONE_READS, rotatingKeys, writersOf } from '../shared/rotating-keys.js';
+import { withShapes } from '../shared/shapes/load.js';
+import { BATCH_OPERATION, DELETE_OPERATION, deleteTrial, SCAN_OPERATION } from '../shared/shapes/operations.js';
 import { A, B, C, calls, decides, readBack, readOperation, unwritten, writeOperation } from '../shared/trial.js';
 
 const READS = 0.45;
@@ -28,6 +29,8 @@ export const registerWorkload: Workload = {
       refusal: 'cas-mismatch',
     },
     [DELETE_KEY]: DELETE_OPERATION,
+    [SCAN]: SCAN_OPERATION,
+    [BATCH]: BATCH_OPERATION,
     [READ_REPLICA]: replicaOperation('number'),
   },
   generator: (run) => {
@@ -52,7 +55,7 @@ export const registerWorkload: Workload = {
         return event.value === null ? undefined : { value: event.value };
       },
     });
-    return withDeletes(run, 'write', load);
+    return withShapes(run, 'write', load);
   },
   takesSpareClients: true,
   final: (run, keys, round) => {

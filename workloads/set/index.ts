@@ -1,8 +1,9 @@
 import { DELETE_KEY, READ_REPLICA, type Workload } from '../../src/internal.js';
-import { DELETE_OPERATION, deleteTrial, withDeletes } from '../shared/deletes.js';
 import { finalPhase } from '../shared/final-phase.js';
 import { replicaOperation, replicaTrial } from '../shared/replicas.js';
 import { ONE_READS, readsAndChanges } from '../shared/rotating-keys.js';
+import { withShapes } from '../shared/shapes/load.js';
+import { DELETE_OPERATION, deleteTrial } from '../shared/shapes/operations.js';
 import { A, B, calls, readBack, readOperation, unwritten, writeOperation } from '../shared/trial.js';
 
 /**
@@ -21,7 +22,7 @@ export const setWorkload: Workload = {
     [READ_REPLICA]: replicaOperation('unordered'),
   },
   generator: (run) =>
-    withDeletes(
+    withShapes(
       run,
       'add',
       readsAndChanges(run, ({ serial }) => ({ f: 'add', value: serial })),

@@ -1,15 +1,20 @@
 import {
   clientNodes,
   EVENTUAL,
+  familyOf,
   gen,
-  isDoomed,
+  isShaped,
   numbered,
+  SCAN,
   withKey,
   type Generator,
   type Key,
+  type KeyFamily,
   type OpDraft,
   type Run,
 } from '../../src/internal.js';
+import { wholeScan } from './shapes/final-scans.js';
+import { uses } from './shapes/scale.js';
 
 /**
  * After this many failures, a client pauses between retries. Otherwise it would send thousands of useless requests to a
@@ -60,9 +65,12 @@ export interface FinalPhase {
  * succeeds. Then every key is read at every node, also with retries. This reveals stuck nodes and the fate of every
  * write.
  */
-export function finalPhase(run: Run, keys: readonly Key[], plan: FinalPhase, round = 0): Generator {
+export function finalPhase(run: Run, names: readonly Key[], plan: FinalPhase, round = 0): Generator {
   const nodes = clientNodes(run.cluster).length;
-  const usual = keys.filter((key) => !isDoomed(key));
+  const isFamily = (name: Key): boolean => familyOf(name)?.name === name;
+  const keys = names.filter((name) => !isFamily(name));
+  const families = uses(run, SCAN) ? names.filter(isFamily).map((name) => familyOf(name) as KeyFamily) : [];
+  const usual = keys.filter((key) => !isShaped(key));
   const writable = usual.length > 1 ? usual.filter((key) => key !== plan.spared) : usual;
   // A store may repair a key whenever it is written, and a probe would then hide that it does so at no other time.
   const latest = run.promise === EVENTUAL ? ['probes'] : writable.slice(-4);
@@ -86,9 +94,16 @@ export function finalPhase(run: Run, keys: readonly Key[], plan: FinalPhase, rou
       (_key, i) => i % readers === Math.floor(thread / nodes),
     );
     const opening = [...probes, ...waits];
+    // Each family is scanned in both directions, by clients that take turns.
+    const scans = families
+      .flatMap((family) => [false, true].map((backward) => wholeScan(family, backward, untilOk)))
+      .filter((_scan, i) => i % run.concurrency === thread);
     return numbered((i) => {
+      if (i < opening.length) return opening[i];
       const keyToRead = share[i - opening.length];
-      return keyToRead === undefined ? opening[i] : untilOk(() => withKey(look, keyToRead));
+      return keyToRead === undefined
+        ? scans[i - opening.length - share.length]
+        : untilOk(() => withKey(look, keyToRead));
     });
   });
 }

@@ -21,9 +21,12 @@ export const OTHER_KINDS: Readonly<Record<string, Readonly<Record<string, string
     'duplicate-id': 'An identifier was given out twice.',
     'not-linearizable': 'No order of the operations fits both the model and real time.',
   },
-  'Deletes and replicas': {
+  'Deletes, scans, batches and replicas': {
     'resurrected-key': 'A deleted key came back, or a node kept it for good.',
     'late-delete': 'A read found a key shortly after its delete, or at a node that dropped it later.',
+    'skipped-key': 'A scan went past a key that had been written.',
+    'misplaced-key': 'A scan returned a key twice, out of order, outside of its range or beyond its limit.',
+    'partial-batch': 'A read found a key unchanged, although another key of the same batch had been read.',
     'replicas-disagree': "The nodes' own copies of a key still differ long after the final reads.",
   },
   'Followers of a log': {

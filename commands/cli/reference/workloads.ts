@@ -1,6 +1,6 @@
 import type { Checker } from '../../../src/plugin/checker.js';
 import { meaningsOf } from '../../../src/plugin/operation.js';
-import { checkerOf, checkers, deletes, PROMISES, workloads } from '../../../runner/registry/built-ins.js';
+import { checkerOf, checkers, keyValue, PROMISES, workloads } from '../../../runner/registry/built-ins.js';
 import { MODELS, TRANSACTION_MODELS } from '../../../runner/registry/models.js';
 import { EVENTUAL, isDelivery, isLevel } from '../../../runner/registry/promises.js';
 import { ADMIN_CALLS } from '../../../runner/run/judge/admin-calls.js';
@@ -48,7 +48,7 @@ export function workloadsPage(): Blocks {
     'A run adds the following ones where they apply.',
     table(
       ['name', 'checks', 'description'],
-      [deletes, replicasChecker, CRASHES, LOGS, TERMS, answerChecker, ADMIN_CALLS, FINAL_READS].map(checkerRow),
+      [keyValue, replicasChecker, CRASHES, LOGS, TERMS, answerChecker, ADMIN_CALLS, FINAL_READS].map(checkerRow),
     ),
     'See also the [kinds of finding](findings.md), and [what VALID requires](thresholds.md).',
     '## Models',

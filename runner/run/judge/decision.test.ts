@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { KEY_CAME_BACK } from '../../../src/history/deletes.js';
+import { KEY_CAME_BACK } from '../../../src/history/shaped-keys.js';
 import type { Anomaly } from '../../../src/plugin/checker.js';
 import { planRun } from '../../../tests/support/implied-target.js';
 import { decide } from './decision.js';

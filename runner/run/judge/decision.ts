@@ -1,5 +1,5 @@
 /** Decides what the findings so far mean for a run that is still going on. */
-import { KEY_CAME_BACK, LATE_DELETE } from '../../../src/history/deletes.js';
+import { KEY_CAME_BACK, LATE_DELETE } from '../../../src/history/shaped-keys.js';
 import type { Anomaly } from '../../../src/plugin/checker.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { LOST } from '../../analysis/lost-write.js';

@@ -3,6 +3,7 @@ import { isFaultEvent } from '../../../src/history/faults.js';
 import type { History } from '../../../src/history/history.js';
 import { exitNote, isRunnerNote, UNCHECKED_OPERATIONS } from '../../../src/history/notes.js';
 import type { Operation } from '../../../src/history/op.js';
+import { groupOfKey } from '../../../src/history/shaped-keys.js';
 import type { Anomaly, Checker, UnknownReason } from '../../../src/plugin/checker.js';
 import { GONE_NOTE } from '../record/gone-servers.js';
 
@@ -27,7 +28,8 @@ export function hiddenErrorsIn(
     const earlier = ends.length === 0 ? suspects : suspects.invokedBefore(ends.reduce((a, b) => Math.max(a, b)) + 1);
     const isOfOneKey = independentKeys === true && key !== undefined;
     const isAfterTrouble = ends.length === 0 || ends.some((end) => end > troubleBegins);
-    return isAfterTrouble ? earlier.find(({ invoke }) => !isOfOneKey || invoke.key === key) : undefined;
+    const bearsOnIt = ({ invoke }: Operation): boolean => !isOfOneKey || groupOfKey(invoke.key) === groupOfKey(key);
+    return isAfterTrouble ? earlier.find(bearsOnIt) : undefined;
   };
 }
 

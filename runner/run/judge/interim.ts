@@ -1,5 +1,6 @@
 import { History } from '../../../src/history/history.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
+import { groupOfKey } from '../../../src/history/shaped-keys.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { deadlineIn } from '../../../src/time/deadline.js';
 import { judge } from '../../registry/built-ins.js';
@@ -36,7 +37,9 @@ export class RunningJudge implements InterimJudge {
   readonly #checkers: readonly Checker[];
   readonly #needsAllKeys: boolean;
   readonly #log: EventLog;
+  /** The groups with new results, and the keys of each group. */
   readonly #changed = new Set<Key | undefined>();
+  readonly #groups = new Map<Key | undefined, Set<Key | undefined>>();
 
   constructor(
     target: TargetOutline,
@@ -53,11 +56,15 @@ export class RunningJudge implements InterimJudge {
 
   observe(op: Op): void {
     this.#log.add(op);
-    if (op.type !== 'invoke' && isClientOp(op)) this.#changed.add(op.key);
+    if (!isClientOp(op)) return;
+    const group = groupOfKey(op.key);
+    if (op.type === 'invoke') this.#groups.getOrInsertComputed(group, () => new Set()).add(op.key);
+    else this.#changed.add(group);
   }
 
   async check(isAudited: boolean): Promise<readonly InterimFinding[]> {
-    const history = History.from(isAudited || this.#needsAllKeys ? this.#log.all() : this.#log.excerpt(this.#changed));
+    const keys = [...this.#changed].flatMap((group) => [...(this.#groups.get(group) ?? [])]);
+    const history = History.from(isAudited || this.#needsAllKeys ? this.#log.all() : this.#log.excerpt(keys));
     this.#changed.clear();
     const { plan, limits } = this;
     const checkers = [...this.#checkers, ...trustedClientCheckers(history).filter(takesPartialHistories)];

@@ -1,5 +1,5 @@
 /** A user's own store may never have promised that reads see the latest writes. */
-import { KEY_CAME_BACK, LATE_DELETE } from '../../../src/history/deletes.js';
+import { KEY_CAME_BACK, LATE_DELETE } from '../../../src/history/shaped-keys.js';
 import type { History } from '../../../src/history/history.js';
 import type { CheckContext, Checker } from '../../../src/plugin/checker.js';
 import { leadingIncident, type Incident } from '../../analysis/incident.js';

@@ -1,7 +1,7 @@
 /** Names the crash points that bear on a finding. It tells when they were, and blames none of them. */
 import { changesData } from '../../../src/history/changes.js';
 import { pointIn, type CrashPoint } from '../../../src/history/crash-points.js';
-import { KEY_CAME_BACK } from '../../../src/history/deletes.js';
+import { KEY_CAME_BACK } from '../../../src/history/shaped-keys.js';
 import { roundStartNote } from '../../../src/history/notes.js';
 import { pointClause } from '../../../src/history/step-words.js';
 import { OUTCOME } from '../../../src/history/table/index.js';

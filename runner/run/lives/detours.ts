@@ -47,11 +47,7 @@ export function withDetour<P extends Plan>(plan: P, { sort, name }: Detour): P {
     case 'finding':
       return { ...plan, known: [...(plan.known ?? []), name] };
     case 'operation':
-      return {
-        ...plan,
-        ...(name === 'delete' && { deletes: false }),
-        life: { ...life, withoutOperations: [...(life.withoutOperations ?? []), name] },
-      };
+      return { ...plan, life: { ...life, withoutOperations: [...(life.withoutOperations ?? []), name] } };
     case 'sequence':
       return { ...plan, ...without(({ sequence }) => sequence === name) };
     case 'fault':

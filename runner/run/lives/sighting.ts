@@ -1,6 +1,6 @@
 /** What is known about the finding that leads in one life, so that it can be compared with those of other lives. */
 import { pointIn, type CrashPoint } from '../../../src/history/crash-points.js';
-import { KEY_CAME_BACK } from '../../../src/history/deletes.js';
+import { KEY_CAME_BACK } from '../../../src/history/shaped-keys.js';
 import { exitNote } from '../../../src/history/notes.js';
 import type { WorkloadOperations } from '../../../src/plugin/operation.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';

@@ -1,5 +1,5 @@
 /** The checks that a run makes only if its client has the operations for them. */
-import { DELETE_KEY } from '../../../src/history/key-value.js';
+import { BATCH, DELETE_KEY, SCAN } from '../../../src/history/key-value.js';
 import { READ_REPLICA } from '../../../src/history/replicas.js';
 import { EVENTUAL } from '../../registry/promises.js';
 import { andList, orList } from '../../shared/text.js';
@@ -13,11 +13,14 @@ const WEAK_PROMISE = 'Deletes are tested only for linearizability.';
 export function optionalChecks(
   choices: Choices,
   served: number,
-): Pick<Plan, 'deletes' | 'comparesReplicas' | 'untestedNote'> {
+): Pick<Plan, 'deletes' | 'rangeOperations' | 'comparesReplicas' | 'untestedNote'> {
   const offered = Object.keys(SUBJECTS).filter((f) => choices.workload.operations[f]?.optional);
   const wanted = offered.filter((f) => (f === DELETE_KEY ? mayDelete(choices) : mayCompare(choices, served)));
   const used = wanted.filter((f) => hasOperation(choices, f));
   const missing = wanted.filter((f) => !used.includes(f));
+  const isUsable = (f: string): boolean =>
+    choices.workload.operations[f]?.packing !== undefined && hasOperation(choices, f);
+  const rangeOperations = mayDelete(choices) ? [SCAN, BATCH].filter(isUsable) : [];
   const notes = [
     ...(choices.system.client.untestedIn?.(choices.workload.name) ?? []),
     ...(missing.length > 0 ? [missingWords(missing, choices)] : []),
@@ -27,6 +30,7 @@ export function optionalChecks(
   const hasNote = notes.length > 0 && choices.provider.virtual === undefined;
   return {
     ...(used.includes(DELETE_KEY) && { deletes: true }),
+    ...(rangeOperations.length > 0 && { rangeOperations }),
     ...(used.includes(READ_REPLICA) && { comparesReplicas: true }),
     ...(hasNote && { untestedNote: notes.join(' ') }),
   };

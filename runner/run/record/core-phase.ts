@@ -1,4 +1,4 @@
-import { isDoomed } from '../../../src/history/deletes.js';
+import { isShaped } from '../../../src/history/shaped-keys.js';
 import type { Node } from '../../../src/control/cluster.js';
 import type { DiskFault } from '../../../src/control/disk.js';
 import { majoritySize } from '../../../src/control/grudges.js';
@@ -57,7 +57,7 @@ export async function corePhase(recording: Recording, monitor: Monitor): Promise
       typeof thread === 'number' && plan.core.includes(nodeOfThread(run, thread).name);
     const work =
       scripted === undefined
-        ? parts.workload.final(run, [...recording.keys].filter((key) => !isDoomed(key)).slice(-2), 1)
+        ? parts.workload.final(run, [...recording.keys].filter((key) => !isShaped(key)).slice(-2), 1)
         : timedOps(scripted.ops, run.clock.now());
     await recording.interpret(onThreads(inCore, timeLimit(recording.recoveryMs, work)));
   } finally {

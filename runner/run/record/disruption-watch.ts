@@ -1,5 +1,5 @@
 import { changesData } from '../../../src/history/changes.js';
-import { isDoomed } from '../../../src/history/deletes.js';
+import { isShaped } from '../../../src/history/shaped-keys.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { Disruptions } from '../../../src/plugin/system.js';
@@ -24,7 +24,7 @@ export class DisruptionWatch {
 
   observe(op: Op): void {
     if (isClientOp(op)) {
-      if (op.type === 'ok' && changesData(op) && !isDoomed(op.key)) this.#lastWrittenKey = op.key;
+      if (op.type === 'ok' && changesData(op) && !isShaped(op.key)) this.#lastWrittenKey = op.key;
       return;
     }
     const process = String(op.process);

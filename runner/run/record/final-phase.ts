@@ -35,7 +35,8 @@ export async function finalPhase(recording: Recording, isHealed: boolean): Promi
   const awaiting = hasProof ? undefined : parts.awaiting;
   recording.begin('final', (awaiting === undefined ? 1 : 2) * recording.recoveryMs);
   const firstEvent = log.size;
-  const keys = [...recording.keys];
+  const families = plan.rangeOperations === undefined ? [] : recording.keys.families;
+  const keys = [...families, ...recording.keys];
   const scripted = plan.script?.final;
   const work =
     scripted === undefined

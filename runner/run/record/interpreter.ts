@@ -4,11 +4,12 @@ import { Schedule } from '../../../src/generator/schedule.js';
 import type { Source } from '../../../src/generator/source.js';
 import type { AssignedDraft } from '../../../src/generator/ask.js';
 import type { ThreadId } from '../../../src/generator/types.js';
-import { changesData, type ReadsAndWrites } from '../../../src/history/changes.js';
+import { changesData } from '../../../src/history/changes.js';
 import type { Op, ProcessId } from '../../../src/history/op.js';
 import type { Clock } from '../../../src/time/clock.js';
 import type { CallInterceptor } from '../../../src/plugin/call-interceptor.js';
-import type { Call, Client } from '../../../src/plugin/client.js';
+import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
+import type { WorkloadOperation } from '../../../src/plugin/operation.js';
 import { Alarm } from './deadlines.js';
 import type { Unrecorded } from './recorder.js';
 import { ClientWorker } from './worker-client.js';
@@ -34,7 +35,7 @@ export interface InterpreterOptions {
   /** Returns whether the clients may talk to other nodes instead. */
   readonly routes?: () => boolean;
   /** What the workload declares. Events record it, because their readers may not have the workload. */
-  readonly operations?: ReadsAndWrites | undefined;
+  readonly operations?: Readonly<Record<string, Pick<WorkloadOperation, 'readOnly' | 'packing'>>> | undefined;
   readonly clock: Clock;
   readonly seed: number | string;
   /** Records an event synchronously. An exception ends the run. */
@@ -145,8 +146,15 @@ class Interpreter implements WorkerHost {
   #clientWorker(thread: number): ClientWorker {
     const { openClient, callTimeoutMs, clientName = 'the client' } = this.#options;
     const open = async (process: number, signal: AbortSignal) => await openClient({ thread, process }, signal);
-    const invoke = (client: Client, call: Call, signal: AbortSignal) =>
+    const send = (client: Client, call: Call, signal: AbortSignal): Promise<Outcome> =>
       this.#options.interceptor?.()?.(client, call, signal, thread) ?? client.invoke(call, signal);
+    const invoke: typeof send = (client, call, signal) => {
+      const packing = this.#options.operations?.[call.f]?.packing;
+      if (packing === undefined) return send(client, call, signal);
+      return send(client, { ...call, value: packing.unpack(call) }, signal).then((outcome) =>
+        outcome.type === 'ok' ? { ...outcome, value: packing.pack(call, outcome.value) } : outcome,
+      );
+    };
     const { extraCallMs } = this.#options;
     return new ClientWorker({ name: clientName, open, invoke, callTimeoutMs, extraCallMs }, this);
   }

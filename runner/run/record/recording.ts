@@ -3,7 +3,7 @@ import { FaultlineError, messageOf } from '../../../src/errors.js';
 import type { Generator } from '../../../src/generator/index.js';
 import { isFaultEvent } from '../../../src/history/faults.js';
 import { LIMITS, NEWS, PROGRESS, SHORTAGE, type LimitsNote, type Phase } from '../../../src/history/notes.js';
-import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
+import { isClientOp, type Op } from '../../../src/history/op.js';
 import { paired } from '../../../src/history/pairing.js';
 import { extraCallMs } from '../../../src/plugin/call-patience.js';
 import { interceptorOf } from '../../../src/plugin/call-interceptor.js';
@@ -28,6 +28,7 @@ import { Recorder } from './recorder.js';
 import { Restarts } from './restarts.js';
 import { ShardNotes } from './shard-notes.js';
 import { StallWatch } from './stall-watch.js';
+import { UsedKeys } from './used-keys.js';
 import { thrownError } from './worker.js';
 
 /** Timeout for a nemesis call, in milliseconds. Extended if nodes start slowly. */
@@ -42,8 +43,7 @@ export class Recording {
   /** Set if nobody has stated how soon the system recovers. */
   readonly patience: Patience | undefined;
   readonly nemeses: ReadonlyMap<string, RunningNemesis>;
-  /** The keys that clients have used, in order of first use. */
-  readonly keys = new Set<Key>();
+  readonly keys: UsedKeys;
   readonly troubles: string[] = [];
   readonly restarts = new Restarts();
   /** The nodes that are starting again after a crash at a point. */
@@ -95,6 +95,7 @@ export class Recording {
     this.halted = AbortSignal.any([signal, this.#halt.signal, ...(run.cluster.lost ? [run.cluster.lost] : [])]);
     this.#haltedOrProven = AbortSignal.any([this.halted, this.#proven.signal]);
     this.loadOver = AbortSignal.any([this.#haltedOrProven, this.#shortage.signal]);
+    this.keys = new UsedKeys(plan.nodes);
     const { step, confirm } = parts.workload;
     this.#looksBack = (parts.awaiting ?? parts.suspectedLag ?? step ?? confirm) !== undefined;
     const widening = parts.nemeses.filter(
@@ -120,7 +121,8 @@ export class Recording {
   get workloadRun(): Run {
     const watch = this.#disruptions;
     const livenessBoundMs = (this.limits ?? this.patience) && this.livenessBoundMs;
-    const changes = defined({ livenessBoundMs, deletes: this.plan.deletes });
+    const { deletes, rangeOperations } = this.plan;
+    const changes = defined({ livenessBoundMs, deletes, rangeOperations });
     const run = Object.keys(changes).length === 0 ? this.run : { ...this.run, ...changes };
     return watch === undefined ? run : { ...run, disruptions: () => watch.current };
   }
@@ -320,9 +322,8 @@ export class Recording {
   }
 
   #record(op: Op): void {
-    if (isClientOp(op)) {
-      if (op.key !== undefined) this.keys.add(op.key);
-    } else this.#bound.observe(op);
+    if (isClientOp(op)) this.keys.observe(op);
+    else this.#bound.observe(op);
     this.activity.observe(op);
     this.restarts.observe(op);
     this.#disruptions?.observe(op);

@@ -1,5 +1,5 @@
 import { canonical } from '../../../src/history/canonical.js';
-import { isNoKey } from '../../../src/history/deletes.js';
+import { isNoKey } from '../../../src/history/shaped-keys.js';
 import type { Key, Op } from '../../../src/history/op.js';
 import { NO_REPLICA, type ReplicasNote } from '../../../src/history/replicas.js';
 

@@ -46,7 +46,7 @@ export class Keyspaces {
   constructor(private readonly settings: Settings) {
     this.client = {
       operations: OPERATIONS,
-      // No node of a cluster has every key, and doomed keys would draw the moves of slots away from the busy ones.
+      // No node of a cluster has every key, and shaped keys would draw the moves of slots away from the busy ones.
       withholds: () => settings.cluster !== undefined,
       routes: () => settings.cluster !== undefined,
       ...(settings.cluster !== undefined && { setupMs: TEARDOWN_MS }),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { History, type CheckContext, type Op } from '../../src/internal.js';
 import { checkerOf } from '../index.js';
-import { deletes } from './index.js';
+import { keyValue } from './index.js';
 import { onOtherKeys } from './other-keys.js';
 
 type Call = readonly [f: string, value: unknown, type?: Op['type'], key?: string];
@@ -38,10 +38,11 @@ it.each<[string, readonly Call[], readonly string[]]>([
   ['is back for a while', [ADD, DELETE, GONE, FOUND, GONE], ['resurrected-key']],
   ['is there for good', [ADD, DELETE, FOUND], ['resurrected-key']],
   ['is slow to go', [ADD, DELETE, FOUND, GONE], ['late-delete']],
-  ['is gone too early', [ADD, GONE, DELETE], ['stale-read']],
+  ['is gone too early', [ADD, GONE, DELETE], ['lost-acknowledged']],
+  ['is slow to come', [ADD, GONE, FOUND], ['stale-read']],
   ['has another value', [ADD, ['read', [8]]], ['phantom-value']],
 ])('judges a key that %s', async (_, calls, kinds) => {
-  const { valid, anomalies } = await deletes.check(historyOf(...calls), CONTEXT);
+  const { valid, anomalies } = await keyValue.check(historyOf(...calls), CONTEXT);
   expect([valid, anomalies.map(({ kind }) => kind)]).toEqual([kinds.length === 0, kinds]);
 });
 

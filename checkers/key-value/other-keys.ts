@@ -1,9 +1,9 @@
-import { History, isDoomed, withoutKeys, type Checker } from '../../src/internal.js';
+import { History, isShaped, withoutKeys, type Checker } from '../../src/internal.js';
 
 /** Several checkers usually ask for the same history. */
 const REMAINDERS = new WeakMap<History, History>();
 
-/** Hides the doomed keys from a checker. */
+/** Hides the shaped keys from a checker. */
 export function onOtherKeys(checker: Checker): Checker {
   // A plug-in's checker may be an instance of a class, whose methods and getters a spread would lose.
   const { name, description, judges } = checker;
@@ -21,8 +21,8 @@ export function onOtherKeys(checker: Checker): Checker {
 }
 
 function remainderOf(history: History): History {
-  if (!history.table.keys.some(isDoomed)) return history;
-  const remainder = REMAINDERS.get(history) ?? History.ofTable(withoutKeys(history.table, isDoomed));
+  if (!history.table.keys.some(isShaped)) return history;
+  const remainder = REMAINDERS.get(history) ?? History.ofTable(withoutKeys(history.table, isShaped));
   REMAINDERS.set(history, remainder);
   return remainder;
 }
