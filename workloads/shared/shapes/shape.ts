@@ -19,8 +19,7 @@ export interface Shape {
 const NEW_FAMILY = 0.35;
 /** The number of shapes matters more than their length. */
 const CALLS = { least: 8, most: 160 };
-/** Keys that are deleted within seconds have their whole life around one fault. */
-const RECENT_FAMILIES = 4;
+const FAVORED_FAMILIES = 3;
 const MAIN_WEIGHT = 10;
 /** Only large batches can fill such a family. */
 const LARGE_FAMILY = 9999;
@@ -34,9 +33,7 @@ export function spread(most: number, uniform: number): number {
 export function drawShape(number: number, families: readonly Family[], scale: Scale, random: Random): Shape {
   const living = families.filter((family) => livingIn(family) > 0);
   const isNew = living.length === 0 || random.float() < NEW_FAMILY;
-  const family = isNew
-    ? newFamily(number, scale, random)
-    : random.pick(random.pick([living, living.slice(-RECENT_FAMILIES)]));
+  const family = isNew ? newFamily(number, scale, random) : earlierFamily(living, random);
   const changes: readonly Action[] = [
     ...(roomIn(family, scale) > 0 ? ['add' as const] : []),
     ...(!isNew && scale.overwrites ? ['overwrite' as const] : []),
@@ -62,4 +59,10 @@ export function drawShape(number: number, families: readonly Family[], scale: Sc
     clients: random.pick([1, 4, 16]),
     calls: CALLS.least * spread(CALLS.most / CALLS.least, random.float()),
   };
+}
+
+/** Recent keys have their whole life around one fault, and a large family takes several shapes to change. */
+function earlierFamily(living: readonly Family[], random: Random): Family {
+  const bySize = living.toSorted((a, b) => livingIn(a) - livingIn(b));
+  return random.pick(random.pick([living, living.slice(-FAVORED_FAMILIES), bySize.slice(-FAVORED_FAMILIES)]));
 }

@@ -128,7 +128,7 @@ describe('a correct store', () => {
     const families = new Set(calls.map(({ key }) => familyOf(key)?.name ?? ''));
     expect(result.summary).toMatch(/^\d{2,3},\d{3} keys written, [\d,]+ keys stayed deleted$/);
     expect(new Set(calls.map(({ f }) => f))).toEqual(new Set(['write', 'read', 'deleteKey', 'scan', 'batch']));
-    expect(families.size).toBeGreaterThan(8);
+    expect(families.size).toBeGreaterThan(4);
     expect([...families].some(({ length }) => length > 150)).toBe(true);
     expect(store.missingDeletes).toBe(0);
   });
