@@ -5,15 +5,13 @@
  * a read of every key that it has passed, and need not be a snapshot.
  */
 import {
-  BATCH,
-  DELETE_KEY,
   isNoKey,
   numberAt,
   numberIn,
   passedBy,
+  runsOf,
   SCAN,
   type KeyFamily,
-  type KeyRun,
   type Operation,
   type RecordedScan,
 } from '../../src/internal.js';
@@ -69,9 +67,7 @@ export function isRead({ invoke: { f } }: Operation): boolean {
 
 /** The keys and values that a change writes. */
 export function* changesBy({ invoke }: Operation, family: KeyFamily): Iterable<readonly [number, unknown]> {
-  const { f, key, value } = invoke;
-  if (f !== BATCH) return yield [numberIn(family, String(key)) ?? 0, f === DELETE_KEY ? null : value];
-  for (const run of value as readonly KeyRun[]) {
+  for (const run of runsOf(invoke, family)) {
     for (let place = 0; place < run.count; place++)
       yield [numberAt(run, place, family), run.value === null ? null : run.value + place];
   }
@@ -114,8 +110,9 @@ function endOf({ completion }: Operation): number {
 
 /** The versions of a family's keys, from the changes that have begun so far. */
 class Keys {
-  /** By number. A family with few keys leaves it sparse. */
+  /** By number. */
   readonly #newest = new Map<number, Version>();
+  /** Lets a scan pass quickly over the numbers that were never written. */
   readonly #isUsed: Uint8Array;
   readonly #byValue = new Map<unknown, Version>();
   readonly #wrongReads = new Map<number, WrongRead>();

@@ -5,6 +5,7 @@ import {
   canonical,
   familyOf,
   keyIn,
+  keysIn,
   plural,
   SCAN,
   type AnomalyMoment,
@@ -43,7 +44,7 @@ export function answerWords({ read, number, found }: WrongRead, family: KeyFamil
 export function changeWords({ invoke }: Operation, key: string, value: unknown): string {
   if (invoke.f !== BATCH)
     return value === null ? `the delete of ${key}` : `the write of ${valueWords(value)} to ${key}`;
-  const size = (invoke.value as readonly KeyRun[]).reduce((sum, { count }) => sum + count, 0);
+  const size = keysIn(invoke.value as readonly KeyRun[]);
   const effect = value === null ? `deleted ${key}` : `wrote ${valueWords(value)} to ${key}`;
   return `a batch of ${plural(size, 'change')} that ${effect}`;
 }

@@ -6,7 +6,7 @@
  * to 200 bytes and three characters of padding, and this is number 17 of its 9,999 keys. The event of a scan or a batch
  * has the key `f12v200xxxkNNNN`, and names the keys by their numbers, so that it stays short.
  */
-import { BATCH } from './key-value.js';
+import { BATCH, DELETE_KEY } from './key-value.js';
 import type { Key, Op } from './op.js';
 
 /** The kinds of finding for a key that exists again after its delete, and for one that only took a while to go. */
@@ -100,10 +100,19 @@ export function isNoKey(result: unknown): boolean {
   return Array.isArray(result) ? result.length === 0 : (result ?? null) === null;
 }
 
-/** The key of a change, or the first and the last key of each part of a batch. */
-export function changedKeysOf({ f, key, value }: Pick<Op, 'f' | 'key' | 'value'>): readonly string[] {
-  if (f !== BATCH) return [String(key)];
-  const family = familyOf(key) as KeyFamily;
-  const numbers = (value as readonly KeyRun[]).flatMap((run) => [run.first, numberAt(run, run.count - 1, family)]);
+/** The parts of a batch. A single write or delete has one. */
+export function runsOf({ f, key, value }: Pick<Op, 'f' | 'key' | 'value'>, family: KeyFamily): readonly KeyRun[] {
+  if (f === BATCH) return value as readonly KeyRun[];
+  const first = numberIn(family, String(key)) ?? 0;
+  return [{ first, count: 1, stride: 1, value: f === DELETE_KEY ? null : (value as number) }];
+}
+
+export function keysIn(runs: readonly KeyRun[]): number {
+  return runs.reduce((sum, { count }) => sum + count, 0);
+}
+
+/** The first and the last key of each part of a change. */
+export function changedKeysOf(change: Pick<Op, 'f' | 'key' | 'value'>, family: KeyFamily): readonly string[] {
+  const numbers = runsOf(change, family).flatMap((run) => [run.first, numberAt(run, run.count - 1, family)]);
   return [...new Set(numbers)].map((number) => keyIn(family, number));
 }

@@ -138,6 +138,7 @@ describe('a correct store', () => {
     const batches = calls.filter(({ f }) => f === 'batch').length;
     expect(store.refusals).toBeGreaterThan(0);
     expect(store.refusals).toBeLessThan(batches / 5);
+    expect(store.missingDeletes).toBe(0);
   });
 
   it("gets few and short keys if its data is the user's", async () => {

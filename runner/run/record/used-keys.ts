@@ -19,7 +19,7 @@ export class UsedKeys implements Iterable<Key> {
     const family = familyOf(op.key);
     if (family === undefined) return void this.#usual.add(op.key);
     if (op.type !== 'invoke' || !changesData(op)) return;
-    for (const key of changedKeysOf(op)) this.#shaped.add(key);
+    for (const key of changedKeysOf(op, family)) this.#shaped.add(key);
     this.#families.add(family.name);
   }
 

@@ -10,6 +10,7 @@ import {
   SCAN,
   type KeyFamily,
   type KeyRun,
+  type Op,
   type OpDraft,
   type Random,
   type RecordedScan,
@@ -24,7 +25,9 @@ export interface Family extends KeyFamily {
   readonly acknowledged: number;
   readonly written: number;
   readonly openWrites: number;
-  /** Set after a write that did not succeed. Its keys are never changed again, which could hide what it has done. */
+  /** The changes that have failed, and are made again before any others. */
+  readonly failed: readonly KeyRun[];
+  /** Set after a write with an unknown outcome. Its keys are never changed again, which could hide what it has done. */
   readonly isSealed: boolean;
 }
 
@@ -40,7 +43,7 @@ export function newFamily(number: number, scale: Scale, random: Random): Family 
     padding: random.pick(scale.paddings),
   });
   const stride = random.pick([1, family.count - 1, scatteringStride(family.count)]);
-  return { ...family, stride, deleted: 0, acknowledged: 0, written: 0, openWrites: 0, isSealed: false };
+  return { ...family, stride, deleted: 0, acknowledged: 0, written: 0, openWrites: 0, failed: [], isSealed: false };
 }
 
 /** It has no divisor in common with the count, so it reaches every key. */
@@ -74,6 +77,16 @@ export function changeOf(family: Family, runs: readonly KeyRun[], { write }: Sca
   const [run] = runs;
   if (run === undefined || runs.length > 1 || run.count > 1) return { f: BATCH, key: family.name, value: runs };
   return { f: run.value === null ? DELETE_KEY : write, key: keyIn(family, run.first), value: run.value };
+}
+
+/** What a family becomes when a change of these keys ends. */
+export function afterChange(family: Family, runs: readonly KeyRun[], type: Op['type']): Family {
+  const writes = runs.some(({ value }) => value !== null);
+  const openWrites = family.openWrites - Number(writes);
+  const isSealed = family.isSealed || (writes && type === 'info');
+  const failed = type === 'fail' ? [...family.failed, ...runs] : family.failed;
+  const isWhole = openWrites === 0 && !isSealed && failed.every(({ value }) => value === null);
+  return { ...family, openWrites, isSealed, failed, acknowledged: isWhole ? family.written : family.acknowledged };
 }
 
 export function scanOf({ name }: KeyFamily, scan: RecordedScan): OpDraft {

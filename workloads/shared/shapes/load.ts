@@ -4,35 +4,34 @@ import {
   BATCH,
   changedKeysOf,
   changesData,
-  DELETE_KEY,
   familyOf,
   FIRST_SHAPED_VALUE,
   isShaped,
+  keysIn,
   NS_PER_S,
   Random,
+  runsOf,
   SCAN,
   tell,
   withRest,
   type Generator,
   type GeneratorContext,
   type KeyFamily,
-  type KeyRun,
   type Next,
   type Op,
   type OpDraft,
   type Run,
 } from '../../../src/internal.js';
-import type { Family } from './family.js';
+import { afterBatch, type BatchLimits } from './batch-limits.js';
+import { afterChange, type Family } from './family.js';
 import { allowedAfter, hasShapedKeys, scaleOf, type Scale, type Volume } from './scale.js';
 import { drawShape, type Shape } from './shape.js';
-import { nextTurn, stepBytesOf } from './turn.js';
+import { nextTurn } from './turn.js';
 
 /** Only this many of the latest families are used. */
 const FAMILIES = 64;
 /** The numbers of keys that are read again after a disruption, and of all that wait for such a read. */
 const KEYS = { latest: 4, doubtful: 24 };
-/** The limit of batches grows by this factor with each that succeeds, because a failure may have had another cause. */
-const REGROWTH = 1.02;
 /** More than one turn needs. */
 const DRAWS_PER_TURN = 16;
 
@@ -53,9 +52,7 @@ interface State {
   readonly families: readonly Family[];
   readonly nextValue: number;
   readonly used: Volume;
-  /** The sizes of the largest batch that has succeeded, and of the largest that may be tried. */
-  readonly provenBytes: number;
-  readonly batchBytes: number;
+  readonly limits: BatchLimits;
   /** The keys of the last acknowledged changes, and those that are read next. */
   readonly latest: readonly string[];
   readonly doubtful: readonly string[];
@@ -81,8 +78,7 @@ export function withShapes(run: Run, write: string, load: Generator): Generator 
     families: [],
     nextValue: FIRST_SHAPED_VALUE,
     used: { keys: 0, bytes: 0 },
-    provenBytes: 0,
-    batchBytes: scale.requestBytes,
+    limits: {},
     latest: [],
     doubtful: [],
     disruptions: 0,
@@ -126,11 +122,11 @@ class Shaping implements Generator {
     if (key !== undefined && draw() < 0.5)
       return { op: { f: 'read', key, value: null }, state: { ...state, doubtful } };
 
-    const { families, used, batchBytes, nextValue } = state;
+    const { families, used, limits, nextValue } = state;
     const allowed = allowedAfter((context.time - (state.startNs ?? 0)) / NS_PER_S, scale);
     const left = { keys: allowed.keys - used.keys, bytes: allowed.bytes - used.bytes };
     const current = { ...shape, family: families.find(({ name }) => name === shape.family.name) ?? shape.family };
-    const turn = nextTurn({ scale, shape: current, families, mayChange, left, batchBytes, nextValue, draw });
+    const turn = nextTurn({ scale, shape: current, families, mayChange, left, limits, nextValue, draw });
     return {
       op: turn.op,
       state: {
@@ -172,36 +168,23 @@ function doubting(state: State, keys: readonly string[]): State {
 }
 
 function learning(before: State, event: Op): State {
-  if (event.type === 'invoke') return { ...before, open: before.open + 1 };
-  const state = { ...before, open: before.open - 1 };
-  const isOk = event.type === 'ok';
-  if (event.f === 'read') return isOk ? state : doubting(state, [String(event.key)]);
-  if (event.f === SCAN) return state;
-  const keys = changedKeysOf(event);
-  const learned = withOutcomeOfWrites(event.f === BATCH ? withLimitOfBatches(state, event) : state, event);
-  if (isOk) return { ...learned, latest: [...learned.latest, ...keys].slice(-KEYS.latest) };
-  // Half a batch shows only if its missing key is read after one that is there.
-  return event.type === 'info' ? doubting(learned, [...keys, ...keys.slice(0, -1)]) : learned;
-}
-
-function withOutcomeOfWrites(state: State, { type, f, key, value }: Op): State {
-  const writes = f === BATCH ? (value as readonly KeyRun[]).some((run) => run.value !== null) : f !== DELETE_KEY;
+  const { type, f, key } = event;
+  const state = { ...before, open: before.open + (type === 'invoke' ? 1 : -1) };
+  if (type === 'invoke' || f === SCAN) return state;
+  if (f === 'read') return type === 'ok' ? state : doubting(state, [String(key)]);
   const { name } = familyOf(key) as KeyFamily;
   const family = state.families.find((each) => each.name === name);
-  if (!writes || family === undefined) return state;
-  const openWrites = family.openWrites - 1;
-  const isSealed = family.isSealed || type !== 'ok';
-  const acknowledged = openWrites === 0 && !isSealed ? family.written : family.acknowledged;
-  const families = replacing(state.families, { ...family, openWrites, isSealed, acknowledged });
-  const endsShape = isSealed !== family.isSealed && state.shape?.family.name === name;
-  return { ...state, families, calls: endsShape ? 0 : state.calls };
-}
-
-/** Many systems limit the size of a batch, and do not say how. */
-function withLimitOfBatches(state: State, { type, key, value }: Op): State {
-  const keys = (value as readonly KeyRun[]).reduce((sum, { count }) => sum + count, 0);
-  const bytes = keys * stepBytesOf(familyOf(key) as KeyFamily);
-  const { provenBytes, batchBytes } = state;
-  if (type === 'ok') return { ...state, provenBytes: Math.max(provenBytes, bytes), batchBytes: REGROWTH * batchBytes };
-  return bytes > provenBytes ? { ...state, batchBytes: Math.min(batchBytes, Math.max(provenBytes, bytes / 2)) } : state;
+  if (family === undefined) return state;
+  const runs = runsOf(event, family);
+  const keys = changedKeysOf(event, family);
+  const learned = {
+    ...state,
+    families: replacing(state.families, afterChange(family, runs, type)),
+    limits: f === BATCH ? afterBatch(state.limits, family, keysIn(runs), type === 'ok') : state.limits,
+  };
+  if (type === 'ok') return { ...learned, latest: [...state.latest, ...keys].slice(-KEYS.latest) };
+  if (type === 'fail') return learned;
+  // Half a batch shows only if its missing key is read after one that is there.
+  const doubtful = doubting(learned, [...keys, ...keys.slice(0, -1)]);
+  return state.shape?.family.name === name ? { ...doubtful, calls: 0 } : doubtful;
 }

@@ -1,5 +1,6 @@
 /** Chooses the next operation of a shape. */
-import { keyIn, type KeyRun, type OpDraft } from '../../../src/internal.js';
+import { keyIn, keysIn, numberAt, type KeyRun, type OpDraft } from '../../../src/internal.js';
+import { mostSteps, type BatchLimits } from './batch-limits.js';
 import { changeOf, livingIn, mostRowsOf, numberAtPosition, roomIn, runAt, scanOf, type Family } from './family.js';
 import type { Scale, Volume } from './scale.js';
 import { spread, type Action, type Shape } from './shape.js';
@@ -12,8 +13,7 @@ export interface Setting {
   readonly mayChange: boolean;
   /** The volume that the load may still have. */
   readonly left: Volume;
-  /** The size of the largest batch that is likely to succeed. */
-  readonly batchBytes: number;
+  readonly limits: BatchLimits;
   readonly nextValue: number;
   /** Returns a further uniform number in [0, 1) at each call. */
   readonly draw: () => number;
@@ -37,11 +37,6 @@ const ROW_SHARE = 1 / 8;
 /** The share of the scans that cover a whole family. The others reach up to this many keys to each side of one. */
 const SCANS = { whole: 0.4, reach: 1000 };
 
-/** An upper bound for one step of a batch. */
-export function stepBytesOf({ name, valueBytes }: Pick<Family, 'name' | 'valueBytes'>): number {
-  return STEP_BYTES + name.length + valueBytes;
-}
-
 export function nextTurn(setting: Setting): Turn {
   const { scale, shape, mayChange, left, draw } = setting;
   const { family, weights } = shape;
@@ -53,6 +48,8 @@ export function nextTurn(setting: Setting): Turn {
     read: true,
     scan: hasVolume,
   };
+  const [failed] = family.failed;
+  if (failed !== undefined && mayChange && hasVolume) return repetition(failed, setting);
   const actions = (Object.keys(weights) as Action[]).filter((action) => isPossible[action]);
   let rest = draw() * actions.reduce((sum, action) => sum + weights[action], 0);
   const action = actions.find((each) => (rest -= weights[each]) < 0) ?? 'read';
@@ -83,16 +80,27 @@ function change(action: Action, setting: Setting): Turn {
   );
 }
 
+/** Makes as much of a failed change again as fits into one batch. */
+function repetition(failed: KeyRun, setting: Setting): Turn {
+  const { scale, shape, nextValue } = setting;
+  const { family } = shape;
+  const count = Math.min(failed.count, batchSize(setting));
+  const rest =
+    count === failed.count ? [] : [{ ...failed, first: numberAt(failed, count, family), count: failed.count - count }];
+  const run = { ...failed, count, value: failed.value === null ? null : nextValue };
+  return changing({ ...family, failed: [...rest, ...family.failed.slice(1)] }, [run], scale);
+}
+
 /** Half of the batches are nearly full, because those build up a large store. */
-function batchSize({ scale, shape, batchBytes, left, draw }: Setting): number {
-  const fitting = Math.min(batchBytes, scale.requestBytes) / stepBytesOf(shape.family);
-  const most = Math.max(1, Math.floor(Math.min(shape.batch, fitting, left.keys)));
+function batchSize({ scale, shape: { family, batch }, limits, left, draw }: Setting): number {
+  const fitting = scale.requestBytes / (STEP_BYTES + family.name.length + family.valueBytes);
+  const most = Math.max(1, Math.floor(Math.min(batch, fitting, mostSteps(limits, family), left.keys)));
   return draw() < 0.5 ? spread(most, draw()) : most - Math.floor((draw() * most) / 2);
 }
 
 function changing(family: Family, runs: readonly KeyRun[], scale: Scale): Turn {
-  const keys = runs.reduce((sum, { count }) => sum + count, 0);
-  const values = runs.reduce((sum, { count, value }) => sum + (value === null ? 0 : count), 0);
+  const keys = keysIn(runs);
+  const values = keysIn(runs.filter(({ value }) => value !== null));
   return {
     op: changeOf(family, runs, scale),
     volume: { keys, bytes: keys * family.name.length + values * family.valueBytes * MEAN_SHARE },
