@@ -19,7 +19,7 @@ import { isCheckedDuringLoad } from '../../runner/store/checked-load.js';
 import { assumedElectionMs, expectedLoadMs } from '../../runner/store/round-length.js';
 import { instancesOf, type StoredPlan } from '../../runner/store/schema.js';
 import { isOpenEnded, loadLimitMs } from '../../runner/store/timing.js';
-import { formatDuration, hang, hangCommand, showTime, wrapMessage } from '../../runner/shared/text.js';
+import { formatDuration, hang, hangCommand, plural, showTime, wrapMessage } from '../../runner/shared/text.js';
 import { roundsLines } from './show-rounds.js';
 
 /** Maximum number of client operations to show. */
@@ -60,8 +60,18 @@ function earlyEndLines({ test }: Target, plan: StoredPlan): readonly string[] {
   if (!isCheckedDuringLoad(plan) || !test.endsAtViolation)
     return calmMs === undefined ? [] : [`The first ${formatDuration(calmMs)} have no faults.`, ''];
   const calm = calmMs === undefined ? '' : ` Its first ${formatDuration(calmMs)} have no faults.`;
-  const rate = burst === undefined ? '' : ` It begins at ${burst.rate} operations a second.`;
-  return [`The load ends at its first violation.${calm}${rate}`, ''];
+  const rate = burst === undefined || burst.contention ? '' : ` It begins at ${burst.rate} operations a second.`;
+  return [`The load ends at its first violation.${calm}${rate}`, ...contentionLines(plan), ''];
+}
+
+function contentionLines({ burst }: StoredPlan): readonly string[] {
+  if (burst?.contention === undefined) return [];
+  const { clients, operations, shapingMs } = burst.contention;
+  const limits = `${formatDuration(burst.ms)} or ${plural(operations, 'operation')}`;
+  return [
+    `It begins with a contention of ${plural(clients, 'client')}, for at most ${limits}.`,
+    ...(shapingMs === undefined ? [] : [`Then it changes its shape for ${formatDuration(shapingMs)}, without faults.`]),
+  ];
 }
 
 function loadText(plan: StoredPlan): string {

@@ -13,6 +13,8 @@ import { untestedText } from './rounds.js';
 import { unstartedText } from './verdict.js';
 import { namedResults } from './named-results.js';
 
+/** A contention with fewer operations shows only the most frequent races. */
+const FEW_CONTENDED = 1000;
 const AFTER_VALID = 'To try other sequences of faults, add --runs 10.';
 
 /** The headings of `faultTotals`. */
@@ -95,7 +97,15 @@ function validExtent(results: StoredResults): readonly string[] {
     ...writesOf(results),
     ...(bursts === undefined ? [] : [`bursts of ${plural(bursts.medianOkPerSecond, 'operation')} a second`]),
     ...(recoveryMs === null ? [] : [`recovered in ${showMs(recoveryMs)}`]),
+    ...contentionOf(results),
   ];
+}
+
+function contentionOf({ contention }: StoredResults): readonly string[] {
+  if (contention === undefined) return [];
+  const { clients, operations } = contention;
+  const only = operations < FEW_CONTENDED ? 'only ' : '';
+  return [`${only}${plural(operations, 'operation')} in a contention of ${plural(clients, 'client')}`];
 }
 
 function writesOf({ acknowledgedWrites }: StoredResults): readonly string[] {

@@ -11,6 +11,7 @@ import { deployedSchema } from './deployed.js';
 import { lifeSchema, livesSchema } from './lives.js';
 import { portionSchema } from './portion.js';
 import { reachSchema } from './reach.js';
+import { contentionNoteSchema } from './contention-note.js';
 import { familySchema } from './families.js';
 import { playedRoundsSchema, roundSchema } from './rounds.js';
 import { sourcesSchema } from './sources.js';
@@ -133,7 +134,7 @@ export const planSchema = z.object({
     })
     .exactOptional(),
   concurrency: z.int().min(1),
-  /** If set, only this many of the clients work throughout the load. The others work while a jam begins. */
+  /** If set, only this many of the clients work throughout the load. The others join a contention or a jam. */
   regularClients: z.int().min(1).exactOptional(),
   /** Set if followers read a log or a watch beside the workload. */
   hasFollowers: z.literal(true).exactOptional(),
@@ -197,8 +198,24 @@ export const planSchema = z.object({
   stepping: steppingPlanSchema.exactOptional(),
   /** How long the load runs before its first fault. */
   calmMs: z.number().exactOptional(),
-  /** A higher rate for the start of the load. */
-  burst: z.object({ rate: z.number().positive(), ms: z.number() }).exactOptional(),
+  /** A heavier load at the start, which lasts for `ms`. */
+  burst: z
+    .object({
+      /** By default, it is as high as the system allows. */
+      rate: z.number().positive().exactOptional(),
+      ms: z.number(),
+      /** Set if the first fault waits for the burst, and spare clients join it. */
+      contention: z
+        .object({
+          clients: z.int().min(1),
+          /** It ends early after this many successes. */
+          operations: z.int().min(1),
+          /** The time for the load of changing shapes, which follows it. */
+          shapingMs: z.number().exactOptional(),
+        })
+        .exactOptional(),
+    })
+    .exactOptional(),
   /** What is known about failovers. If absent, as in a run without faults, the verdict requires none. */
   timing: timingSchema.exactOptional(),
   /** Whether the user named the nemeses, so that the verdict requires an effect of each. */
@@ -329,6 +346,8 @@ export const resultsSchema = z.object({
     .exactOptional(),
   /** How many rounds began with a burst of load, and the rates of successful operations that their faults met. */
   bursts: z.object({ count: z.int(), medianOkPerSecond: z.number(), mostOkPerSecond: z.number() }).exactOptional(),
+  /** What the contention at the start of the load reached. */
+  contention: contentionNoteSchema.exactOptional(),
   /** The time after healing within which the system had to recover. */
   livenessBoundMs: z.number(),
   /** Number of events in the history. */

@@ -25,7 +25,7 @@ export const USUAL_LOAD_MS = 60_000;
 export const GUESSED_ELECTION_MS = 1000;
 /** A load on real nodes begins with this many milliseconds without faults. */
 export const CALM_MS = 3000;
-/** Without --time and --rate, the calm has this many operations a second, because some replicas lag only under load. */
+/** Without a contention, --time or --rate, the calm has this rate, because some replicas lag only under load. */
 export const BURST_RATE = 1000;
 /** Without --rate, a run with rounds has this many operations a second, unless its workload has a rate of its own. */
 export const ROUNDS_RATE = 200;

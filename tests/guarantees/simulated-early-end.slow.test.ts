@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { lagCheckers } from '../../runner/run/judge/lag-advice.js';
+import { gated } from '../../runner/run/record/gates.js';
 import { CALM_MS } from '../../runner/store/timing.js';
 import { NS_PER_MS, type Client, type Op, type Run, type System } from '../../src/internal.js';
 import { earlyPlan, earlyRun } from '../support/early-runs.js';
@@ -47,7 +48,7 @@ describe('the plan', () => {
 
   it.each([{}, { schedule: ['independent'] }])('with %j has a burst, which its command keeps', (options) => {
     const plan = (more: object) => planRun({ links: 'relays', ...options, ...more }, 1, 0);
-    expect(plan({}).burst).toEqual({ rate: 1000, ms: CALM_MS });
+    expect(plan({}).burst).toMatchObject({ ms: CALM_MS, contention: { operations: 3000 } });
     expect(plan({}).command).not.toContain('--rate');
     expect(plan({ rate: 20 })).not.toHaveProperty('burst');
     expect(plan({ time: 30_000 })).not.toHaveProperty('burst');
@@ -62,6 +63,29 @@ it('a burst raises the rate only at the start of the load', async () => {
     .map(({ time }) => Math.floor((time / NS_PER_MS - msOf(isPhase('load'))) / 1000));
   expect(seconds.filter((second) => second === 1).length).toBeGreaterThan(200);
   expect(seconds.filter((second) => second === 3).length).toBeLessThan(80);
+});
+
+it('a contention has the spare clients, ends by its count, and is followed by shapes and then by faults', async () => {
+  const contention = { clients: 12, operations: 600, shapingMs: 4000 };
+  const usual = earlyPlan({ workload: ['register'], nemesis: ['partition'], time: 60_000 });
+  const plan = { ...usual, concurrency: 12, regularClients: 6, burst: { rate: 300, ms: 20_000, contention } };
+  const flags: string[] = [];
+  const run = await earlyRun(plan, ({ workload }) => {
+    const generator: typeof workload.generator = (of) =>
+      gated(workload.generator(of), (rest, context) => {
+        const flag = (['isContended', 'isShaping'] as const).filter((name) => context[name]).join();
+        if (flag !== flags.at(-1)) flags.push(flag);
+        return rest.next(context);
+      });
+    return { workload: { ...workload, generator } };
+  });
+  expect(flags).toEqual(['isContended', 'isShaping', '']);
+  expect(run).toMatchObject({ verdict: 'valid', contention: { clients: 12 } });
+  expect(run.contention?.operations).toBeGreaterThanOrEqual(600);
+  expect(run.contention?.operations).toBeLessThan(650);
+  expect(run.msOf(isFault) - run.msOf(({ f }) => f === 'contention')).toBeGreaterThanOrEqual(4000);
+  const later = run.ops.slice(run.ops.findIndex(isFault), run.ops.findIndex(isPhase('heal')));
+  expect(later.filter(({ process }) => typeof process === 'number' && process % 12 >= 6)).toEqual([]);
 });
 
 describe.each(SCHEDULES)('a load with %s', (_, options) => {

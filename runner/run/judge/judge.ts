@@ -44,7 +44,7 @@ import { unlessNeverServed } from './never-served.js';
 import { withOwnSideChecked } from './own-side.js';
 import { roundsAndPortion } from './portion.js';
 import { onlyProofs, proofsIn, withProofs } from './proved.js';
-import { burstsIn } from './rates.js';
+import { burstsIn, contentionIn } from './rates.js';
 import { replicasChecker } from './replicas.js';
 import { optionalNemeses, playedRounds } from './rounds.js';
 import { overloadWarnings, stuckOverloadWarnings } from './starvation.js';
@@ -217,7 +217,7 @@ function resultsOf(
     checkers: judgement.outcomes.map(storedChecker),
     operations: operationCounts(recorded),
     acknowledgedWrites: history.writes.acknowledged,
-    ...defined({ figures, bursts: burstsIn(notes) }),
+    ...defined({ figures, bursts: burstsIn(notes), contention: contentionIn(notes) }),
     livenessBoundMs,
     events: recorded.length,
     faults: [...faultsIn(history, coverage)],

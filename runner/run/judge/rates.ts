@@ -1,7 +1,8 @@
-/** The rates that the bursts of a load have reached. */
+/** What the bursts and the contention of a load have reached. */
 import type { Op } from '../../../src/history/op.js';
 import { plural } from '../../shared/text.js';
 import { burstNote } from '../../store/burst-note.js';
+import { contentionNote } from '../../store/contention-note.js';
 import type { StoredResults } from '../../store/schema.js';
 
 /** Undefined if no round had a burst. */
@@ -10,6 +11,11 @@ export function burstsIn(notes: readonly Op[]): StoredResults['bursts'] {
   const median = rates[rates.length >> 1];
   if (median === undefined) return undefined;
   return { count: rates.length, medianOkPerSecond: median, mostOkPerSecond: Math.max(...rates) };
+}
+
+/** Undefined if the load had no contention. */
+export function contentionIn(notes: readonly Op[]): StoredResults['contention'] {
+  return notes.flatMap((op) => contentionNote(op) ?? [])[0];
 }
 
 /** What the account of a round says about its burst, given the notes of that round. */

@@ -28,7 +28,7 @@ describe("an adapter's tiers", () => {
     const options = tieredAdapter(OBJECT_STORE);
     expect(planRun({ ...options, concurrency: { count: 3, perNode: true } }, 1, 0).concurrency).toBe(6);
     const plan = planRun(options, 1, 0);
-    expect(plan.concurrency).toBe(4);
+    expect(plan.regularClients).toBe(4);
     const cluster = { nodes: OBJECT_STORE.map((_, index) => ({ name: `n${index + 1}`, index })) } as unknown as Cluster;
     const run = buildRun(plan, partsOf(plan), { id: 'run', clock: realClock(), cluster, log: () => undefined });
     expect(clientNodes(run.cluster).map(({ tier }) => tier?.name)).toEqual(['gateway', 'gateway']);

@@ -71,6 +71,6 @@ describe('a default run of two servers in a compose project', () => {
   it('lets transactions meet in one group', () => {
     const plan = planWith(0, { workload: ['list-append'] });
     expect([plan.keys, plan.concurrency]).toEqual([undefined, 12]);
-    expect(planWith(0, { crashPoints: 'off' })).toMatchObject({ keys: 2, concurrency: 8, timeMs: 60_000 });
+    expect(planWith(0, { crashPoints: 'off' })).toMatchObject({ keys: 2, regularClients: 8, timeMs: 60_000 });
   });
 });

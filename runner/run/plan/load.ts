@@ -52,6 +52,8 @@ export interface Load {
   readonly startAndEnd: Pick<Plan, 'checksDuringLoad' | 'mayRunLonger' | 'calmMs' | 'burst'>;
   /** Whether rounds may raise the rate as far as the system allows. */
   readonly allowsBursts: boolean;
+  /** Whether the load begins with a contention. */
+  readonly contends: boolean;
 }
 
 /** Settles what the options leave open about the load. */
@@ -65,7 +67,8 @@ export function planLoad(options: Options, setting: LoadSetting): Load {
     paceFor: (timeMs) => paceOf(options, setting, preferred.rate, timeMs),
     isRateFixed: !setting.isSimulated && (options.rate ?? 0) > 0,
     startAndEnd: startAndEndOf(options, setting),
-    allowsBursts: allowsBursts(options, setting),
+    allowsBursts: ownsLoad(setting) && !hasOwnRate(options, setting),
+    contends: ownsLoad(setting) && options.time === undefined && options.rate === undefined,
   };
 }
 
@@ -131,11 +134,13 @@ function startAndEndOf(options: Options, setting: LoadSetting): Load['startAndEn
   };
 }
 
-/** Simulated time has no highest rate. Nodes that outlast the run may have other users, and keep what it writes. */
-function allowsBursts(options: Options, setting: LoadSetting): boolean {
-  const { isSimulated, ownership, workload } = setting;
+/**
+ * Whether the runner may raise the load as it likes. Simulated time has no highest rate. Nodes that outlast the run may
+ * have other users, and keep what it writes.
+ */
+function ownsLoad({ isSimulated, ownership, workload }: LoadSetting): boolean {
   const arePrivate = ownership.processes === 'ours' && ownership.data === 'disposable';
-  return arePrivate && !isSimulated && workload.steersItself !== true && !hasOwnRate(options, setting);
+  return arePrivate && !isSimulated && workload.steersItself !== true;
 }
 
 function hasOwnRate({ rate }: Options, { workload }: LoadSetting): boolean {

@@ -21,6 +21,7 @@ import { withBudget } from './budget.js';
 import { withBursts } from './bursts.js';
 import type { Pace } from './capacity.js';
 import { makeChoices, type Choices } from './choices.js';
+import { withContention } from './contention.js';
 import { reasonForFollowers } from './followers.js';
 import { withPointsNote } from './crash-points.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
@@ -78,7 +79,7 @@ export function planRun(
   const noted = target.test.hasFixedFaults ? scheduled : withPointsNote(scheduled, options, table);
   const plan = withLeftOut(withCrashCheck(withPowerAdvice(noted, table, provider), target), choices);
   refuseUndivided(plan);
-  return withBudget(withTiming(plan, options, target), options, target);
+  return withBudget(withContention(withTiming(plan, options, target), options, draft.load), options, target);
 }
 
 function withTiming(plan: Plan, options: Options, target: Target): Plan {
@@ -254,10 +255,11 @@ function withSchedule(draft: Draft, number: number): Plan {
   return provider.virtual === undefined ? independentPlan(draft, scheduled) : swarmPlan(draft, scheduled);
 }
 
-function roundsPlan({ options, settled, choices, load, derived, plan }: Draft, scheduled: PlannedSchedule): Plan {
+function roundsPlan(draft: Draft, scheduled: PlannedSchedule): Plan {
+  const { options, settled, choices, load, derived, plan } = draft;
   if (options.about !== undefined)
     throw usageError('--about cannot be combined with a schedule of sequences', 'Remove one of the two options.');
-  const { traits, impliedOptions } = choices.target;
+  const { traits } = choices.target;
   const { rate, ...contended } = contendedLoad(plan, traits, load.served, options.concurrency !== undefined);
   // The rate bounds the size of the history, and a complete run may last much longer than its quickest case.
   const isLong = options.time === undefined && scheduled.schedule?.includes(COMPLETE) === true;
@@ -285,17 +287,22 @@ function roundsPlan({ options, settled, choices, load, derived, plan }: Draft, s
     ...contended,
     ...pace,
     ...defined({ world: calmWorld }),
-    command: runCommand(repeated, impliedOptions),
+    command: plan.command,
   };
-  const full = options.concurrency === undefined ? withSpareClients(regular, choices, load.served) : regular;
-  if (full === regular) return regular;
+  return withClientsAndCommand(regular, repeated, draft);
+}
+
+/** Adds the spare clients, and the command that has the `repeated` options. */
+function withClientsAndCommand(regular: Plan, repeated: Options, { options, choices, load }: Draft): Plan {
+  const plan = options.concurrency === undefined ? withSpareClients(regular, choices, load) : regular;
   // With --concurrency in its command, a repeat would have no spare clients.
-  return { ...full, command: runCommand({ ...repeated, concurrency: undefined }, impliedOptions) };
+  const concurrency = plan === regular ? repeated.concurrency : undefined;
+  return { ...plan, command: runCommand({ ...repeated, concurrency }, choices.target.impliedOptions) };
 }
 
 function independentPlan(draft: Draft, scheduled: PlannedSchedule): Plan {
   const { options, plan } = draft;
-  const { traits, impliedOptions } = draft.choices.target;
+  const { traits } = draft.choices.target;
   const repeated = repeatOptions(draft);
   // A length in the command would count as the user's word, and any cut that long would then earn VALID.
   const faultLength = traits.hasReadSettings ? options.faultLength : repeated.faultLength;
@@ -304,8 +311,8 @@ function independentPlan(draft: Draft, scheduled: PlannedSchedule): Plan {
   // With a list of nemeses in its command, a repeat would lose no replies while it steps.
   const isListUnfit = hasOptional || plan.stepping !== undefined;
   const nemesis = isListUnfit && meansAll(options.nemesis) ? undefined : repeated.nemesis;
-  const command = runCommand({ ...repeated, schedule: scheduled.schedule, faultLength, nemesis }, impliedOptions);
-  return { ...plan, ...scheduled, command };
+  const reopened = { ...repeated, schedule: scheduled.schedule, faultLength, nemesis };
+  return withClientsAndCommand({ ...plan, ...scheduled }, reopened, draft);
 }
 
 /** Draws the unspecified options of a simulated run from its seed. The repeat command must omit the same options. */

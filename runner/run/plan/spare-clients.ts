@@ -1,18 +1,20 @@
 /**
- * A jam stops only the calls that are under way, and a narrow window holds few of them. Spare clients work while a
- * fault inside operations begins, so that it meets dozens of calls at different steps.
+ * Spare clients work only at times that need many calls at once. One is the contention at the start of a load. The
+ * other is the start of a jam, which stops only the calls that are under way, and should meet dozens of them.
  */
 import type { Plan } from '../../store/schema.js';
 import { isWellKnown } from '../target-traits.js';
 import type { Choices } from './choices.js';
+import { contenders } from './contention.js';
+import type { Load } from './load.js';
 
-/** The number of clients with the spare ones. It stays below the usual limit of 100 connections to a database. */
-const CLIENTS = 64;
+/** The number of clients that meet a jam. It stays below the usual limit of 100 connections to a database. */
+const IN_JAM = 64;
 
-/** Adds spare clients to a plan with rounds, if they can help. `served` nodes have clients. */
-export function withSpareClients(plan: Plan, { target, system, workload }: Choices, served: number): Plan {
-  if (workload.takesSpareClients !== true || !plan.nemeses.includes('jam')) return plan;
-  if (isWellKnown(target.traits, system)) return plan;
-  const concurrency = served * Math.floor(CLIENTS / served);
+/** Adds spare clients to a plan, if they can help. The plan must have its schedule. */
+export function withSpareClients(plan: Plan, { target, system, workload }: Choices, { served, contends }: Load): Plan {
+  if (workload.takesSpareClients !== true) return plan;
+  const jams = plan.rounds !== undefined && plan.nemeses.includes('jam') && !isWellKnown(target.traits, system);
+  const concurrency = Math.max(jams ? served * Math.floor(IN_JAM / served) : 0, contends ? contenders(served) : 0);
   return concurrency > plan.concurrency ? { ...plan, concurrency, regularClients: plan.concurrency } : plan;
 }

@@ -30,7 +30,12 @@ it.each<[Record<string, unknown>, number, number]>([
   [{ workload: 'list-append', time: '3m' }, 2000, 8],
   [{ workload: 'bank' }, 500, 6],
 ])('the load of %j is %i operations a second from %i clients', (flags, rate, concurrency) => {
-  expect(plan({ nemesis: 'none', ...flags })).toMatchObject({ rate, concurrency });
+  const planned = plan({ nemesis: 'none', ...flags });
+  expect([planned.rate, planned.regularClients ?? planned.concurrency]).toEqual([rate, concurrency]);
+});
+
+it("a workload's own rate holds during the contention", () => {
+  expect(plan({ nemesis: 'none', workload: 'bank' }).burst).toMatchObject({ rate: 500, contention: { clients: 6 } });
 });
 
 it.each([

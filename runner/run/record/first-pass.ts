@@ -7,7 +7,7 @@ import type { FirstPass } from '../../../src/plugin/workload.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { budgetLeftMs } from '../../store/budget.js';
 import { direct } from './directed.js';
-import { needsMoreCalm } from './intervals.js';
+import { needsMoreCalm } from './longer-calm.js';
 import type { Recording } from './recording.js';
 import { onRegularClients, regularRun } from './regular-clients.js';
 

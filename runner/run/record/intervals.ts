@@ -1,33 +1,36 @@
+import type { Op } from '../../../src/history/op.js';
 import type { NemesisCall } from '../../../src/plugin/nemesis.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { heeding } from '../../../src/time/within.js';
+import { callOff, heeding } from '../../../src/time/within.js';
 import { Audits } from './audits.js';
+import type { Contention } from './contention.js';
 import { EXIT_POLL_MS } from './exit-watch.js';
 import { InterimCheck } from './interim-check.js';
 import type { Load } from './load.js';
+import { needsMoreCalm } from './longer-calm.js';
 import type { Recording } from './recording.js';
 
 /** The longest that a fault waits for the check of the time before it. */
 const CHECK_MS = 2000;
 const POLL_MS = 50;
-/** Nodes that have just started may be slow, so a calm with a burst lasts for this many successes, within a limit. */
-const BUSY_CALM = { successes: 300, mostMs: 8000 };
-/** A load that steers itself needs longer on a slow system to find its races, and to repeat them with fewer calls. */
-const STEERED_CALM = { successes: 2000, mostMs: 20_000 };
-/** A workload that has tried little gets at most this long, so that a plain race shows before the first fault. */
-const LONGEST_CALM_MS = 45_000;
 
-/** The times of a load without faults: the calm at its start, and the audits. It also owns the interim check. */
+/**
+ * The times of a load without faults: the calm at its start with its contention, and the audits. It also owns the
+ * interim check.
+ */
 export class Intervals implements AsyncDisposable {
   readonly #startNs: number;
   readonly #calmMs: number | undefined;
   readonly #interim: InterimCheck | undefined;
   readonly #audits: Audits | undefined;
+  readonly #over = new AbortController();
+  readonly #contending: Promise<void> | undefined;
 
   /** Create it before the load starts. */
   constructor(
     private readonly recording: Recording,
     private readonly load: Load,
+    private readonly contention?: Contention,
   ) {
     const { plan, parts, run } = recording;
     this.#startNs = run.clock.now() - recording.firstPassMs * NS_PER_MS;
@@ -38,6 +41,13 @@ export class Intervals implements AsyncDisposable {
     const needsAudits = this.#calmMs !== undefined || plan.script?.round !== undefined;
     if (needsAudits && this.#interim !== undefined && parts.mayAudit === true)
       this.#audits = new Audits(recording, load, this.#interim);
+    this.#contending = contention
+      ?.play(AbortSignal.any([this.#over.signal, recording.loadOver]))
+      .catch((error: unknown) => recording.halt(error));
+  }
+
+  observe(op: Op): void {
+    this.contention?.observe(op);
   }
 
   /** Waits until the first fault may start. A bug that needs no fault ends the load before that. */
@@ -46,6 +56,7 @@ export class Intervals implements AsyncDisposable {
     if (this.#calmMs === undefined) return;
     await run.clock.sleep(Math.max(0, this.#calmMs - this.#elapsedMs), signal);
     while (needsMoreCalm(this.recording, this.#elapsedMs)) await run.clock.sleep(POLL_MS, signal);
+    if (this.#contending !== undefined) await this.#endContention(this.#contending, signal);
     await this.#check(signal);
     this.load.holdsFaults = false;
   }
@@ -67,7 +78,15 @@ export class Intervals implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    callOff(this.#over);
+    if (this.#contending !== undefined) await this.#contending;
     await this.#interim?.[Symbol.asyncDispose]();
+  }
+
+  /** The pause closes the connections of spare clients, which a system with a limit on those may need for others. */
+  async #endContention(contending: Promise<void>, signal: AbortSignal): Promise<void> {
+    await heeding(signal, contending);
+    if (this.contention?.hadSpareClients === true && (await this.load.pause())) this.load.resume();
   }
 
   async #check(signal: AbortSignal): Promise<void> {
@@ -79,13 +98,4 @@ export class Intervals implements AsyncDisposable {
   get #elapsedMs(): number {
     return (this.recording.run.clock.now() - this.#startNs) / NS_PER_MS;
   }
-}
-
-/** Whether a calm that has lasted its usual time must go on. */
-export function needsMoreCalm({ plan, parts, activity, run }: Recording, elapsedMs: number): boolean {
-  const lacks = ({ successes, mostMs }: typeof BUSY_CALM): boolean =>
-    activity.successes < successes && elapsedMs < mostMs;
-  if (parts.workload.steersItself !== true) return plan.burst !== undefined && lacks(BUSY_CALM);
-  if (plan.playsOnce !== true) return false;
-  return lacks(STEERED_CALM) || (parts.workload.hasTriedLittle?.(run) === true && elapsedMs < LONGEST_CALM_MS);
 }

@@ -1,4 +1,4 @@
-import { widened, withBusy } from '../../../src/generator/context.js';
+import { flagged, widened, withBusy } from '../../../src/generator/context.js';
 import { any, clients, type Generator } from '../../../src/generator/index.js';
 import { staggerWithBurst, type BurstRate } from '../../../src/generator/pace.js';
 import type { ThreadId } from '../../../src/generator/types.js';
@@ -8,6 +8,7 @@ import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { Plan } from '../../store/schema.js';
 import { playsSequences } from '../../store/script.js';
+import { Contention } from './contention.js';
 import { playFirstPass } from './first-pass.js';
 import { gated } from './gates.js';
 import { Intervals } from './intervals.js';
@@ -48,10 +49,12 @@ export async function loadPhase(recording: Recording): Promise<void> {
   const work =
     plan.script?.load === undefined ? unscripted(recording, burstRate, rest) : timedOps(plan.script.load, startNs);
   using _thread = watchThread(recording);
-  await using intervals = new Intervals(recording, load);
+  const contention = Contention.of(recording, bursts);
+  await using intervals = new Intervals(recording, load, contention);
   const conductor = new Conductor(recording, intervals, bursts);
+  const asked = contending(widening(work, recording), contention);
   // The random draws of a generator depend on those around it, so removing `any` would change the run of every seed.
-  load.start(conductor.steer(any(sparing(clients(widening(work, recording)), recording))));
+  load.start(conductor.steer(any(sparing(clients(asked), recording, contention))));
   await finish(conductor.conduct(load.ended), recording, load);
 }
 
@@ -105,12 +108,21 @@ function widening(work: Generator, { parts, activity }: Recording): Generator {
   return gated(work, (rest, context) => rest.next(activity.needsWideLoad ? widened(context) : context));
 }
 
+/** Tells the workload which part of the contention is in progress. */
+function contending(work: Generator, contention: Contention | undefined): Generator {
+  if (contention === undefined) return work;
+  return gated(work, (rest, context) => rest.next(contention.flag ? flagged(context, contention.flag) : context));
+}
+
 /** Keeps the spare clients idle until they are needed. A script names its clients itself. */
-function sparing(work: Generator, { plan, activity }: Recording): Generator {
+function sparing(work: Generator, { plan, activity }: Recording, contention: Contention | undefined): Generator {
   const { regularClients, script } = plan;
   if (regularClients === undefined || script?.load !== undefined) return work;
-  const isSpare = (thread: ThreadId): boolean => Number(thread) >= regularClients;
-  return gated(work, (rest, context) => rest.next(activity.needsSpareClients ? context : withBusy(context, isSpare)));
+  const isSpare = (thread: ThreadId): boolean => Number(thread) >= (contention?.clients ?? regularClients);
+  const mayJam = plan.nemeses.includes('jam');
+  return gated(work, (rest, context) =>
+    rest.next(mayJam && activity.needsSpareClients ? context : withBusy(context, isSpare)),
+  );
 }
 
 /** Waits for the faults and the load. If the faults fail, the load does not go on without them. */
@@ -142,7 +154,7 @@ function workOf(plan: Plan, { workload }: RunParts, run: Run): Generator {
   return workload.generator(withKeysForShards(regularRun(plan, run), workload));
 }
 
-/** The burst with which a load begins at `startNs`. */
+/** The fixed rate with which a load begins at `startNs`, if it has one. */
 function openingBurst({ burst }: Plan, startNs: number): BurstRate {
   return (timeNs) => (burst !== undefined && timeNs < startNs + burst.ms * NS_PER_MS ? burst.rate : undefined);
 }

@@ -23,10 +23,11 @@ export class Load {
 
   /** Performs the generator's operations in the background. An error halts the run, and `finished` throws it. */
   start(generator: Generator): void {
-    const { parts } = this.recording;
+    const { parts, plan } = this.recording;
     // A simulated search needs no gate, and polls its generators millions of times.
     const mayEnd = parts.interim !== undefined || parts.room !== undefined || parts.workload.steersItself === true;
-    const load = mayEnd ? gated(generator, (rest, context) => this.#next(rest, context)) : generator;
+    const mayPause = plan.burst?.contention !== undefined;
+    const load = mayEnd || mayPause ? gated(generator, (rest, context) => this.#next(rest, context)) : generator;
     this.#running = this.recording.interpret(load);
     void this.#running
       .catch((error: unknown) => this.recording.halt(error))

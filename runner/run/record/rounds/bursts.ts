@@ -20,7 +20,7 @@ const FIRST_RATE = 20_000;
 /** How often the rate is adjusted. A timer that takes twice as long shows that the faults would be late too. */
 const TICK_MS = 50;
 /** A call that takes this share of its timeout shows that the system is near its limit. */
-const SLOW_SHARE = 0.25;
+export const SLOW_SHARE = 0.25;
 
 export interface BurstSetting {
   readonly clock: Clock;
@@ -61,9 +61,9 @@ export class Bursts {
     return { [Symbol.dispose]: () => burst.end() };
   }
 
-  /** Lets one burst follow another until the result is disposed of, if the round may have bursts. */
-  sustain(round: Pick<Round, 'steps'>): Disposable {
-    let goesOn = hasBurst(round);
+  /** Lets one burst follow another until the result is disposed of, unless it is for a round without bursts. */
+  sustain(round?: Pick<Round, 'steps'>): Disposable {
+    let goesOn = round === undefined || hasBurst(round);
     const renew = (): void => {
       this.#sustained = goesOn ? new Burst(this.setting, renew) : undefined;
     };

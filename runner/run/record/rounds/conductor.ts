@@ -122,6 +122,7 @@ export class Conductor {
    */
   async conduct(clientsDone: AbortSignal): Promise<void> {
     const { recording } = this;
+    using _observer = this.#observeEvents();
     using _end = this.#endInTime();
     const timed = this.#timed.play().map((playing) => this.#untilOver(playing));
     const main = playsSequences(recording.plan)
@@ -130,6 +131,21 @@ export class Conductor {
     const results = await Promise.allSettled([this.#untilOver(main).then(() => this.stop()), ...timed]);
     const failure = results.find((result) => result.status === 'rejected');
     if (failure !== undefined) throw failure.reason;
+  }
+
+  #observeEvents(): Disposable {
+    const { recording } = this;
+    const { progress, admin } = this.#context;
+    const hasSequences = playsSequences(recording.plan);
+    recording.observer = (op) => {
+      this.intervals.observe(op);
+      this.bursts.observe(op);
+      if (!hasSequences) return;
+      progress.observe(op);
+      admin.observe(op);
+      this.#places.observe(op);
+    };
+    return { [Symbol.dispose]: () => (recording.observer = undefined) };
   }
 
   /** The end of the load is no failure of this work. Any failure ends the load. */
@@ -173,19 +189,9 @@ export class Conductor {
   }
 
   async #playSequences(): Promise<void> {
-    const { timer, progress, admin } = this.#context;
-    this.recording.observer = (op) => {
-      progress.observe(op);
-      admin.observe(op);
-      this.bursts.observe(op);
-      this.#places.observe(op);
-    };
-    try {
-      await this.#playAll();
-      await timer.sleep(this.recording.plan.playsOnce === true ? 1 : this.#scheduler.leftMs / timer.unitMs);
-    } finally {
-      this.recording.observer = undefined;
-    }
+    const { timer } = this.#context;
+    await this.#playAll();
+    await timer.sleep(this.recording.plan.playsOnce === true ? 1 : this.#scheduler.leftMs / timer.unitMs);
   }
 
   async #playAll(): Promise<void> {
