@@ -74,6 +74,7 @@ async function use(database: KnownDatabase, nodes: readonly [Node, ...Node[]], i
     ...facts,
     system,
     call,
+    read: (key: string) => client.invoke({ f: 'read', key, value: null }, soon()),
     leaders: async () => system.primaries?.(run, soon()),
     end: async () => system.client.teardown?.(run),
   };
@@ -90,6 +91,21 @@ async function checkBasics(database: KnownDatabase, node: Node): Promise<void> {
   expect(await two.call('read')).toMatchObject({ value: 7 });
 }
 
+/** Leaves the keys k1 and k3, with the values 4 and 3. */
+async function checkBatches({ call, read }: Awaited<ReturnType<typeof use>>): Promise<void> {
+  const writes = [1, 2, 3].map((n) => ['write', `k${n}`, n]);
+  const changes = [
+    ['write', 'k1', 4],
+    ['deleteKey', 'k2'],
+  ];
+  for (const steps of [writes, changes]) expect(await call('batch', steps)).toMatchObject({ type: 'ok', value: steps });
+  expect([await read('k1'), await read('k2'), await read('k3')]).toMatchObject([
+    { value: 4 },
+    { value: null },
+    { value: 3 },
+  ]);
+}
+
 async function checkRefused(database: KnownDatabase, nodes: readonly Node[], reason: string): Promise<void> {
   const inspection = database.inspect(nodes, soon());
   await expect(inspection).rejects.toThrow(reason);
@@ -100,6 +116,14 @@ describe('a deployed Redis', () => {
   needs('redis-server');
   const redis = (flags = '', config = 'repl-diskless-sync-delay 0'): Promise<Node> =>
     start(knownRedis, `redis-server DIR/a.conf --bind ${HOST} --port PORT ${flags}`.trim(), config);
+
+  it('applies batches, and removes their keys', async () => {
+    const node = await redis();
+    const used = await use(knownRedis, [node]);
+    await checkBatches(used);
+    await used.end();
+    expect(await ask(node, ['DBSIZE'], soon())).toBe(0);
+  });
 
   it('takes the password from the command line or a variable, or asks for it', async () => {
     const node = await redis('--requirepass secret');
@@ -169,6 +193,21 @@ describe('a deployed etcd', () => {
   const urls = `--listen-client-urls=URL:PORT --advertise-client-urls=URL:PORT --listen-peer-urls=URL:PEER`;
   const etcd = (flags = '--bcrypt-cost=4'): Promise<Node> =>
     start(knownEtcd, `etcd ${urls.replaceAll('URL', `http://${HOST}`)} ${flags}`);
+
+  it('applies batches unless they are too long, and scans in both directions', async () => {
+    const used = await use(knownEtcd, [await etcd()]);
+    await checkBatches(used);
+    const tooLong = Array.from({ length: 129 }, (_, n) => ['write', `k${n}`, 5]);
+    expect(await used.call('batch', tooLong)).toMatchObject({ type: 'fail', error: { code: 'too-many-operations' } });
+    const scan = (range: object) => used.call('scan', { from: 'k0', to: 'k9', limit: 9, backward: false, ...range });
+    const [first, last] = [
+      ['k1', 4],
+      ['k3', 3],
+    ];
+    expect(await scan({})).toMatchObject({ value: [first, last] });
+    expect(await scan({ backward: true, limit: 1 })).toMatchObject({ value: [last] });
+    expect(await scan({ from: 'k1', to: 'k3', backward: true })).toMatchObject({ value: [first] });
+  });
 
   it('logs in once authentication is on, and again when the token is revoked', async () => {
     const node = await etcd();

@@ -39,7 +39,7 @@ export function describeEtcd({ hasRaftStatus, hasOutsiders }: Facts) {
         const { role, term } = (await status(node, run, signal)) ?? {};
         return role === 'leader' ? Number(term) : undefined;
       }),
-    client: withLog(etcdClients),
+    client: { ...withLog(etcdClients), takesLongKeys: () => true },
   } satisfies DeployedSystem;
 }
 

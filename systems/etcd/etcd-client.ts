@@ -3,17 +3,19 @@ import {
   EVENTUAL,
   failed,
   messageOf,
+  type BatchStep,
   type Call,
   type ClientAdapter,
   type Exchanger,
   type Key,
+  type ScanRange,
 } from '../../src/internal.js';
 import { namespaceOf } from '../deployed.js';
 import { etcdOptions } from './etcd-options.js';
 import { Gateway } from './gateway.js';
 import { GrantLease, leaseFor, LeaseKeeper } from './lease.js';
 import { exchangerAt } from './login.js';
-import { changeIf, get, getAll, put, remove, removeAll } from './store.js';
+import { changeAll, changeIf, get, getAll, getRange, put, remove, removeAll } from './store.js';
 
 /** A client's connection to its node. */
 interface Connection {
@@ -86,6 +88,8 @@ export const etcdClients: ClientAdapter = defineClient({
     },
     deleteKey: ({ gateway, place, sets }, { key }, signal) =>
       sets ? removeAll(gateway, `${place(key)}/`, signal) : remove(gateway, place(key), signal),
+    scan,
+    batch,
     // Every write gets a new revision.
     generate: ({ gateway, place }, { key }, signal) => put(gateway, place(key), 0, signal),
     acquire: async ({ gateway, place, leases, leaseMs }, { key, value }, signal) => {
@@ -126,6 +130,23 @@ async function read(connection: Connection, { key }: Call, signal: AbortSignal):
   const { entry, revision } = await get(gateway, place(key), serializable, signal);
   refuseOlder(connection, revision);
   return entry?.value ?? null;
+}
+
+async function scan(connection: Connection, { value }: Call, signal: AbortSignal): Promise<unknown> {
+  const { gateway, place, serializable } = connection;
+  const range = value as ScanRange;
+  const placed = { ...range, from: place(range.from), to: place(range.to) };
+  const { entries, revision } = await getRange(gateway, placed, serializable, signal);
+  refuseOlder(connection, revision);
+  return entries.map((entry) => [entry.key.slice(place('').length), entry.value]);
+}
+
+async function batch(connection: Connection, { value: steps }: Call, signal: AbortSignal): Promise<void> {
+  const { gateway, place } = connection;
+  const changes = (steps as readonly BatchStep[]).map(([f, key, value]) =>
+    f === 'write' ? { put: place(key), value } : { remove: place(key) },
+  );
+  saw(connection, await changeAll(gateway, changes, signal));
 }
 
 /**

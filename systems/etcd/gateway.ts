@@ -8,6 +8,7 @@ import { failed, FaultlineError, isRecord, type Endpoint, type Exchanger } from 
 const REFUSALS: ReadonlyMap<string, string> = new Map([
   ['etcdserver: too many requests', 'too-many-requests'],
   ['etcdserver: request is too large', 'too-large'],
+  ['etcdserver: too many operations in txn request', 'too-many-operations'],
   ['etcdserver: not capable', 'not-capable'],
   ['raft proposal dropped', 'proposal-dropped'],
 ]);

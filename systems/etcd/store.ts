@@ -1,8 +1,9 @@
-import { FaultlineError, isRecord } from '../../src/internal.js';
+import { FaultlineError, isRecord, type ScanRange } from '../../src/internal.js';
 import type { Answer, Gateway } from './gateway.js';
 
-/** A key's value, which can be any JSON. */
+/** A key and its value, which can be any JSON. */
 export interface Entry {
+  readonly key: string;
   readonly value: unknown;
   /** Revision of its last change. */
   readonly modRevision: number;
@@ -45,6 +46,23 @@ export async function getAll(
   return { entries: entriesOf(answer), revision: answer.header.revision };
 }
 
+/** Returns the first or the last entries of a range, read at a single revision. */
+export async function getRange(
+  gateway: Gateway,
+  { from, to, limit, backward }: ScanRange,
+  serializable: boolean,
+  signal: AbortSignal,
+): Promise<{ readonly entries: readonly Entry[]; readonly revision: number }> {
+  // Keys come in ascending order anyway, and any stated order makes etcd fetch the whole range.
+  const order = backward && { sort_target: 'KEY', sort_order: 'DESCEND' };
+  const answer = await gateway.ask(
+    '/v3/kv/range',
+    { key: encoded(from), range_end: encoded(to), limit, ...order, serializable },
+    signal,
+  );
+  return { entries: entriesOf(answer), revision: answer.header.revision };
+}
+
 /** Deletes a key. */
 export async function remove(gateway: Gateway, key: string, signal: AbortSignal): Promise<void> {
   await gateway.ask('/v3/kv/deleterange', { key: encoded(key) }, signal);
@@ -58,6 +76,11 @@ export async function removeAll(gateway: Gateway, prefix: string, signal: AbortS
 /** Writes a value and returns the revision of the write. */
 export async function put(gateway: Gateway, key: string, value: unknown, signal: AbortSignal): Promise<number> {
   return (await gateway.ask('/v3/kv/put', { key: encoded(key), value: encodedValue(value) }, signal)).header.revision;
+}
+
+/** Applies all changes at one revision, and returns that. By default, etcd refuses more than 128. */
+export async function changeAll(gateway: Gateway, changes: readonly Change[], signal: AbortSignal): Promise<number> {
+  return (await gateway.ask('/v3/kv/txn', { success: changes.map(request) }, signal)).header.revision;
 }
 
 /** Applies the change atomically if the condition holds. Returns whether it was applied, and the revision. */
@@ -100,7 +123,8 @@ function entriesOf({ body }: Answer): readonly Entry[] {
     if (!isRecord(entry) || typeof entry['value'] !== 'string')
       throw new FaultlineError('bad-answer', 'an entry in the response has no value');
     return {
-      value: JSON.parse(Buffer.from(entry['value'], 'base64').toString('utf8')) as unknown,
+      key: decoded(String(entry['key'])),
+      value: JSON.parse(decoded(entry['value'])) as unknown,
       modRevision: Number(entry['mod_revision']),
     };
   });
@@ -113,6 +137,10 @@ function after(prefix: string): string {
 
 function encodedValue(value: unknown): string {
   return encoded(JSON.stringify(value));
+}
+
+function decoded(base64: string): string {
+  return Buffer.from(base64, 'base64').toString('utf8');
 }
 
 function encoded(text: string): string {

@@ -1,6 +1,8 @@
 import { once } from 'node:events';
 import type { ResultSetHeader, RowDataPacket } from 'mysql2';
+import { BATCH, SCAN, type BatchStep, type ScanRange } from '../../src/internal.js';
 import type { Dialect, Table } from '../sql/client.js';
+import { inLockOrder, scanTable } from '../sql/key-value.js';
 import { atLevel } from '../sql/level.js';
 import { codeOf, type Driver, type Result, type Sql } from '../sql/session.js';
 import { layoutOf, TRANSACTION_OPERATIONS, transactionTable, type TransactionSettings } from '../sql/transactions.js';
@@ -26,7 +28,7 @@ const REFUSALS = [
 /** The SQL that MariaDB and MySQL have in common. */
 export const mysqlDialect: Dialect = {
   driver,
-  operations: ['read', 'write', 'cas', 'add', 'generate', ...TRANSACTION_OPERATIONS],
+  operations: ['read', 'write', 'cas', 'add', 'generate', SCAN, BATCH, ...TRANSACTION_OPERATIONS],
   refusals: new RegExp(`^(${REFUSALS.join('|')})$`),
   denials: /^ER_(DB|TABLE)ACCESS_DENIED_ERROR$/,
   isPrimary,
@@ -160,7 +162,8 @@ export function mysqlTable(id: string, workload: string, { hasDatabase = true, f
   if (workload === 'unique-ids') return mysqlSequence(id, hasDatabase);
   const { name, create, drop } = definitionOf(id, hasDatabase);
   const sets = workload === 'set';
-  const columns = `name VARCHAR(100), value INT NOT NULL, PRIMARY KEY (${sets ? 'name, value' : 'name'})`;
+  // Older row formats index at most 767 bytes of a column, and a character can take four.
+  const columns = `name VARCHAR(191), value INT NOT NULL, PRIMARY KEY (${sets ? 'name, value' : 'name'})`;
   const insert = `INSERT INTO ${name} VALUES (?, ?)`;
   const put = (sql: Sql, key: string, value: number) =>
     sql(`${insert} ON DUPLICATE KEY UPDATE value = ?`, key, value, value);
@@ -172,13 +175,20 @@ export function mysqlTable(id: string, workload: string, { hasDatabase = true, f
     name,
     create: create(columns),
     drop,
-    perform: async (sql, { f, ...call }) => {
+    perform: async (sql, { f, ...call }, transaction) => {
       const key = String(call.key);
       if (f === 'read') {
         const values = (await sql(`SELECT value FROM ${name} WHERE name = ?`, key)).rows.map(({ value }) => value);
         await flush(sql);
         return sets ? values : (values[0] ?? null);
       }
+      if (f === SCAN) {
+        const pairs = await scanTable(sql, name, call.value as ScanRange, ['?', '?']);
+        await flush(sql);
+        return pairs;
+      }
+      // In a transaction, a deadlock before the COMMIT is a definite failure even in Galera.
+      if (f === BATCH) return transaction((inside) => applyBatch(inside, name, call.value as readonly BatchStep[]));
       if (f === 'cas') {
         const [from, to] = call.value as readonly [number, number];
         const { matched } = await sql(`UPDATE ${name} SET value = ? WHERE name = ? AND value = ?`, to, key, from);
@@ -191,4 +201,13 @@ export function mysqlTable(id: string, workload: string, { hasDatabase = true, f
       return undefined;
     },
   };
+}
+
+/** Every step is a write, because the dialect has no `deleteKey`. */
+async function applyBatch(sql: Sql, table: string, steps: readonly BatchStep[]): Promise<undefined> {
+  const rows = steps.map(() => '(?, ?)').join();
+  await sql(
+    `INSERT INTO ${table} VALUES ${rows} ON DUPLICATE KEY UPDATE value = VALUES(value)`,
+    ...inLockOrder(steps).flatMap(([, ...row]) => row),
+  );
 }

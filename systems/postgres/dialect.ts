@@ -1,5 +1,15 @@
-import { DELETE_KEY, failed, isRecord, READ_REPLICA } from '../../src/internal.js';
+import {
+  BATCH,
+  DELETE_KEY,
+  failed,
+  isRecord,
+  READ_REPLICA,
+  SCAN,
+  type BatchStep,
+  type ScanRange,
+} from '../../src/internal.js';
 import type { Dialect, Table } from '../sql/client.js';
+import { inLockOrder, scanTable } from '../sql/key-value.js';
 import { atLevel } from '../sql/level.js';
 import type { Driver, Sql } from '../sql/session.js';
 import { layoutOf, TRANSACTION_OPERATIONS, transactionTable, type TransactionSettings } from '../sql/transactions.js';
@@ -18,6 +28,8 @@ export const postgresDialect: Dialect = {
     'append',
     'generate',
     DELETE_KEY,
+    SCAN,
+    BATCH,
     READ_REPLICA,
     ...TRANSACTION_OPERATIONS,
   ],
@@ -116,7 +128,7 @@ export function postgresSequence(name: string): Table {
   };
 }
 
-/** A table of JSON values. Each operation is one statement, except for a careless addition. */
+/** A table of JSON values. Each operation is one statement, except for a batch and a careless addition. */
 export function postgresTable(name: string, careless = false): Table {
   const read = async (sql: Sql, key: string): Promise<unknown> =>
     (await sql(`SELECT value FROM ${name} WHERE name = $1`, key)).rows[0]?.['value'] ?? null;
@@ -134,6 +146,8 @@ export function postgresTable(name: string, careless = false): Table {
       const key = String(call.key);
       if (f === 'read' || f === READ_REPLICA) return read(sql, key);
       if (f === DELETE_KEY) return void (await sql(`DELETE FROM ${name} WHERE name = $1`, key));
+      if (f === SCAN) return scanTable(sql, name, value as ScanRange, ['$1', '$2']);
+      if (f === BATCH) return transaction((inside) => applyBatch(inside, name, value as readonly BatchStep[]));
       if (f === 'write') return put(sql, key, value);
       if (f === 'append') return put(sql, key, [value], 't.value || EXCLUDED.value');
       if (f === 'cas') {
@@ -144,4 +158,19 @@ export function postgresTable(name: string, careless = false): Table {
       return transaction(async (inside) => put(inside, key, Number(await read(inside, key)) + Number(value)));
     },
   };
+}
+
+/**
+ * Writes every key before it deletes some. A plain DELETE would not lock a key that is absent, so at READ COMMITTED two
+ * batches could each miss the other's write.
+ */
+async function applyBatch(sql: Sql, table: string, steps: readonly BatchStep[]): Promise<undefined> {
+  const rows = steps.map((_, i) => `($${2 * i + 1}, $${2 * i + 2})`).join();
+  await sql(
+    `INSERT INTO ${table} VALUES ${rows} ON CONFLICT (name) DO UPDATE SET value = EXCLUDED.value`,
+    ...inLockOrder(steps).flatMap(([, key, value = null]) => [key, JSON.stringify(value)]),
+  );
+  const deleted = steps.filter(([f]) => f === DELETE_KEY).map(([, key]) => key);
+  if (deleted.length > 0)
+    await sql(`DELETE FROM ${table} WHERE name IN (${deleted.map((_, i) => `$${i + 1}`).join()})`, ...deleted);
 }

@@ -1,4 +1,12 @@
-import { DELETE_KEY, READ_REPLICA, type Call, type OpError, type Outcome } from '../../src/internal.js';
+import {
+  BATCH,
+  DELETE_KEY,
+  READ_REPLICA,
+  type BatchStep,
+  type Call,
+  type OpError,
+  type Outcome,
+} from '../../src/internal.js';
 import type { RedisOptions } from './redis-options.js';
 import { ReplyError, type Reply } from './resp.js';
 
@@ -26,17 +34,26 @@ export const OPERATIONS = [
   'subscribe',
   'consume',
   DELETE_KEY,
+  BATCH,
   READ_REPLICA,
 ];
 
 /** Compare-and-set as a script, which Redis runs atomically. */
 const CAS = "if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2]) return 1 end return 0";
 
+/**
+ * A batch as a script. The keys after those with a value are deleted. Redis rolls nothing back, so the deletes come
+ * first: an account that may not delete is then refused before anything has changed.
+ */
+const APPLY =
+  "for i = #ARGV + 1, #KEYS do redis.call('DEL', KEYS[i]) end " +
+  "for i = 1, #ARGV do redis.call('SET', KEYS[i], ARGV[i]) end return 1";
+
 /** `XADD 0-*` as a script. Nothing is ever removed from the stream, so its length is its last offset. */
 const XADD = "return redis.call('XADD', KEYS[1], '0-' .. (redis.call('XLEN', KEYS[1]) + 1), 'value', ARGV[1])";
 
 /** Limits the records in one reply. */
-const BATCH = ['COUNT', '500'];
+const PAGE = ['COUNT', '500'];
 
 /** Maps a workload call to a Redis command. Throws a TypeError for an unknown call. */
 export function operationOf(workload: string, { f, key, value }: Call): RedisOperation {
@@ -73,6 +90,8 @@ export function operationOf(workload: string, { f, key, value }: Call): RedisOpe
         reply === 0 ? { code: 'cas-mismatch' } : { value },
       );
     }
+    case 'register batch':
+      return change(batchCommand(value as readonly BatchStep[]));
     case 'unique-ids generate':
       return change(['INCR', place], (reply) => ({ value: reply }));
     // With the IDs 0-1, 0-2 and so on, an offset is a small number.
@@ -82,18 +101,24 @@ export function operationOf(workload: string, { f, key, value }: Call): RedisOpe
         older: ['EVAL', XADD, '1', place, JSON.stringify(value)],
       };
     case 'log poll':
-      return read(['XRANGE', place, `0-${String(value)}`, '+', ...BATCH], (reply) => ({ value: recordsIn(reply) }));
+      return read(['XRANGE', place, `0-${String(value)}`, '+', ...PAGE], (reply) => ({ value: recordsIn(reply) }));
     case 'log subscribe':
       return change(['XGROUP', 'CREATE', place, String(value), '0', 'MKSTREAM']);
     // Without pending entries, one name can serve all members.
     case 'log consume':
       return change(
-        ['XREADGROUP', 'GROUP', String(value), 'faultline', ...BATCH, 'NOACK', 'STREAMS', place, '>'],
+        ['XREADGROUP', 'GROUP', String(value), 'faultline', ...PAGE, 'NOACK', 'STREAMS', place, '>'],
         (reply) => ({ value: reply === null ? [] : recordsIn(arrayIn(arrayIn(reply)[0])[1]) }),
       );
     default:
       throw new TypeError(`the Redis adapter does not support ${f} in the ${workload} workload`);
   }
+}
+
+function batchCommand(steps: readonly BatchStep[]): readonly string[] {
+  const writes = steps.filter(([f]) => f === 'write');
+  const keys = [...writes, ...steps.filter(([f]) => f === DELETE_KEY)].map(([, key]) => key);
+  return ['EVAL', APPLY, String(keys.length), ...keys, ...writes.map(([, , value]) => JSON.stringify(value))];
 }
 
 /**

@@ -35,6 +35,7 @@ const MAX_REDIRECTIONS = 3;
  */
 export const redisClients: ClientAdapter = {
   operations: OPERATIONS,
+  takesLongKeys: () => true,
   open: async (context, run) =>
     new RedisClient(context.node, run, redisOptions.parse(run.systemOptions), routesOf(context, run)),
   setup: async (run, signal) => {

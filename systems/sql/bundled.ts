@@ -33,6 +33,7 @@ export function bundledSql<Options>(
     sqlBegin: (options, workload, nodes = 1) => sqlBeginOf(system.dialect, workload, system.setup(options, nodes)),
     client: {
       operations: system.dialect.operations,
+      takesLongKeys: () => true,
       pauses: (run) => clientsOf(run).pauses?.(run) === true,
       setup: async (run, signal) => clientsOf(run).setup?.(run, signal),
       open: (context, run, signal) => clientsOf(run).open(context, run, signal),

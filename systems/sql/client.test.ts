@@ -43,6 +43,19 @@ async function clientAtReplica(workload = 'register', promise?: string) {
   return { state, adapter, run, call, disconnect };
 }
 
+it('ends a batch that deadlocks before its commit as a definite failure', async () => {
+  const { state, call } = await clientAtReplica();
+  state.error = '40P01';
+  expect(await call('batch', [['write', 'k1', 1]])).toMatchObject({ type: 'fail' });
+  expect(state.statements.at(-1)).toBe('n1: ROLLBACK');
+});
+
+it('locks the keys that a batch deletes by writing them first', async () => {
+  const { state, call } = await clientAtReplica();
+  expect(await call('batch', [['deleteKey', 'k1']])).toMatchObject({ type: 'ok' });
+  expect(state.statements.map((line) => line.split(' ')[1])).toEqual(['BEGIN', 'INSERT', 'DELETE', 'COMMIT']);
+});
+
 it('writes to the current primary, and nowhere if there is none', async () => {
   const { state, call, disconnect } = await clientAtReplica();
   expect(await call('write')).toMatchObject({ type: 'ok', node: 'n1' });

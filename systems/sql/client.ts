@@ -1,4 +1,5 @@
 import {
+  BATCH,
   changesData,
   defineClient,
   EVENTUAL,
@@ -9,6 +10,7 @@ import {
   NS_PER_S,
   READ_REPLICA,
   retry,
+  SCAN,
   type Call,
   type Client,
   type ClientAdapter,
@@ -71,6 +73,8 @@ export interface Servers {
   readonly onNoPrimary?: ((nodes: readonly Node[], sinceNs: number) => void) | undefined;
   /** Whether only the first node has the table, so that all clients use that one. */
   readonly usesFirstNode?: boolean;
+  /** Set for another product, which need not keep a statement atomic if its rows are on several shards. */
+  readonly mayBeSharded?: boolean;
   /** Asks a primary for a number that grows with each failover. */
   readonly termOf?: ((sql: Sql) => Promise<number>) | undefined;
   /** Whether each node answers reads from its own copy, which may lag behind. Under `eventual` it usually does. */
@@ -95,8 +99,12 @@ export function sqlClients(servers: Servers): ClientAdapter {
   const started = new Set<string>();
   return {
     operations,
-    // Without a primary, the nodes may be mere gateways to the same copy.
-    withholds: (f) => f === READ_REPLICA && (servers.usesFirstNode === true || servers.onPrimary === undefined),
+    withholds: (f) => {
+      if (f === SCAN || f === BATCH) return servers.mayBeSharded === true;
+      // Without a primary, the nodes may be mere gateways to the same copy.
+      return f === READ_REPLICA && (servers.usesFirstNode === true || servers.onPrimary === undefined);
+    },
+    takesLongKeys: () => true,
     // A primary that restarts shows the commits that were still waiting for a standby.
     hasDirtyReads: () => servers.primaryMayLag === true,
     pauses: (run) => servers.table(tableName(run.id), run).pauses === true,

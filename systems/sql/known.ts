@@ -268,6 +268,7 @@ function systemOf(database: SqlDatabase<Server>, settings: Settings, canPromise:
       needsOneServer: (run) => isOneServer(settings) && run.promise === undefined,
       readsEverywhere: ({ workload }) => reads.areCurrentEverywhere(workload),
       usesFirstNode: settings.usesFirstNode === true,
+      mayBeSharded: settings.compatible !== undefined,
       loginAt: (node, nodes) => logins.at(node, nodes),
       table: (name, run) => database.table(name, tableOptions(settings, reads, run), run, settings),
       termOf: failover ? database.termOf : undefined,

@@ -1,8 +1,11 @@
 import {
   ADMIN,
+  BATCH,
   hasDisposableData,
   messageOf,
   retry,
+  type BatchStep,
+  type Call,
   type Client,
   type ClientAdapter,
   type ClientContext,
@@ -25,6 +28,8 @@ import { Topology } from './topology.js';
 
 const LOOKUP_MS = 1000;
 const PAUSE_MS = 200;
+/** A server answers nobody else while it deletes them. */
+const KEYS_PER_REMOVAL = 10_000;
 /** The time limits for closing a slot. After a fault, the members take two node timeouts to trust a primary again. */
 const CLOSING_MS = { usual: 4000, afterFaults: 45_000 };
 const MOVING_BACK_MS = 15_000;
@@ -47,7 +52,9 @@ export class Keyspaces {
     this.client = {
       operations: OPERATIONS,
       // No node of a cluster has every key, and shaped keys would draw the moves of slots away from the busy ones.
-      withholds: () => settings.cluster !== undefined,
+      // Another product need not apply a script atomically.
+      withholds: (f) => settings.cluster !== undefined || (f === BATCH && settings.compatible !== undefined),
+      takesLongKeys: () => true,
       routes: () => settings.cluster !== undefined,
       ...(settings.cluster !== undefined && { setupMs: TEARDOWN_MS }),
       setup: (run, signal) => this.#spaceOf(run).setUp(signal),
@@ -114,11 +121,11 @@ class Keyspace {
         const name = String(call.key ?? '');
         const { key, shard } = this.#locate(name);
         if (isWrite) this.cluster?.placement.noteWrite(name);
-        const outcome = await clients.for(shard).invoke({ ...call, key }, signal);
-        if (isWrite && outcome.type !== 'fail') this.#written.add(name);
+        const outcome = await clients.for(shard).invoke({ ...call, key, value: this.#placedValue(call) }, signal);
+        if (isWrite && outcome.type !== 'fail') for (const each of namesIn(call)) this.#written.add(each);
         if (isWrite && outcome.type === 'ok') this.cluster?.shards.written.note(name, shard);
         if (outcome.type === 'ok' || outcome.error.code === 'cas-mismatch') await this.#watch.check(server, signal);
-        return outcome;
+        return call.f === BATCH && outcome.type === 'ok' ? { ...outcome, value: call.value } : outcome;
       },
       [Symbol.asyncDispose]: () => clients[Symbol.asyncDispose](),
     };
@@ -174,7 +181,10 @@ class Keyspace {
       const primaries = await this.topology.primaries(this.#run.clock.within(LOOKUP_MS));
       if (primaries.length === 0) throw new Error('there is no primary');
       const keys = [...left].map((name) => this.#locate(name).key);
-      await Promise.all(primaries.map((primary) => ask(primary, ['DEL', ...keys], signal)));
+      for (let i = 0; i < keys.length; i += KEYS_PER_REMOVAL) {
+        const command = ['DEL', ...keys.slice(i, i + KEYS_PER_REMOVAL)];
+        await Promise.all(primaries.map((primary) => ask(primary, command, signal)));
+      }
     });
   }
 
@@ -210,6 +220,12 @@ class Keyspace {
     return { key: `${namespace}/{${tag}}/${name}`, shard: this.cluster.shards.ownerOf(slot) };
   }
 
+  /** The steps of a batch name keys of their own. */
+  #placedValue({ f, value }: Call): unknown {
+    if (f !== BATCH) return value;
+    return (value as readonly BatchStep[]).map(([step, name, ...rest]) => [step, this.#locate(name).key, ...rest]);
+  }
+
   #connect({ node, thread }: Omit<ClientContext, 'process'>, run: Run, onReach?: (target: Node) => void): RedisClient {
     const { topology } = this;
     const shards = this.cluster?.shards;
@@ -225,6 +241,11 @@ class Keyspace {
       reach: (target, _, signal) => (onReach?.(target), serverOf(target, signal)),
     });
   }
+}
+
+/** The workload's keys that a call touches. */
+function namesIn({ f, key, value }: Call): readonly string[] {
+  return f === BATCH ? (value as readonly BatchStep[]).map(([, name]) => name) : [String(key ?? '')];
 }
 
 /** One client for each shard, so that each remembers its own primary. Outside a cluster, there is only one. */
