@@ -45,6 +45,23 @@ export async function cas(db, key, from, to, signal) {
   return response.ok;
 }
 
+// The next three are optional too. With them, the load reaches much more of a storage engine.
+export async function deleteKey(db, key, signal) {
+  await ask(db, 'DELETE', key, signal);
+}
+
+// Returns up to `limit` pairs [key, value] of the keys from `from` to before `to`. If `backward`, the last comes first.
+export async function scan(db, from, to, limit, backward, signal) {
+  const response = await ask(db, 'POST', 'scan', signal, { from, to, limit, backward });
+  return response.json();
+}
+
+// Applies all steps or none. Each is ['write', key, value] or ['deleteKey', key].
+export async function batch(db, steps, signal) {
+  const changes = steps.map(([f, key, value]) => [key, f === 'write' ? value : null]);
+  await ask(db, 'POST', 'batch', signal, changes);
+}
+
 // Returns the node's own role and term. With several nodes, faults then aim at the leader, and runs end sooner.
 // Remove it if your system has no leader.
 export async function status({ host, port }, signal) {

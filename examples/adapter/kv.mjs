@@ -37,6 +37,12 @@ export default defineSystem({
       read: (server, { key }, signal) => ask(server, 'GET', key, undefined, signal),
       write: (server, { key, value }, signal) => ask(server, 'PUT', key, { value }, signal),
       cas: (server, { key, value: [from, value] }, signal) => ask(server, 'POST', key, { from, value }, signal),
+      deleteKey: (server, { key }, signal) => ask(server, 'DELETE', key, undefined, signal),
+      scan: (server, { value: range }, signal) => ask(server, 'POST', 'scan', range, signal),
+      async batch(server, { value: steps }, signal) {
+        const changes = steps.map(([f, key, value]) => [key, f === 'write' ? value : null]);
+        await ask(server, 'POST', 'batch', changes, signal);
+      },
     },
     // A write that never connected definitely failed. After any other error, its outcome is unknown.
     isDefinite: neverConnected,

@@ -27,6 +27,8 @@ export async function write({ host, port }, key, value) {
 // Optional:
 // export async function setup(db) {} // creates tables, once before the load
 // export async function cas(db, key, from, to) {} // returns whether the value was `from` and is now `to`
+// export async function scan(db, from, to, limit, backward) {} // returns [key, value] for a range of keys, in order
+// export async function batch(db, steps) {} // applies steps ['write', key, value] atomically
 // export async function remove(db, key) {} // deletes a key after a run with --at or --attach
 // export const primary = 'db'; // if only this service ever accepts writes; otherwise, a function that finds it
 // export const detectionMs = 10_000; // how long the database needs to notice a lost node

@@ -18,6 +18,8 @@ func main() {
 		"connect": connect,
 		"read":    (*client).read,
 		"write":   (*client).write,
+		"scan":    (*client).scan,  // remove it if the keys have no order
+		"batch":   (*client).batch, // remove it if there are no atomic batches
 		// "setup":   (*client).setup,   // creates tables, once before the load
 		// "cas":     (*client).cas,     // cas(ctx, key, from, to) reports whether the value was from and is now to
 		// "nodes":   []string{"db"},    // the services that clients connect to, if faultline guesses wrong
@@ -59,6 +61,36 @@ func (c *client) read(ctx context.Context, key string) (*int, error) {
 // write returns once the system has acknowledged the write.
 func (c *client) write(ctx context.Context, key string, value int) error {
 	_, err := c.send(ctx, http.MethodPut, key, strconv.Itoa(value))
+	return err
+}
+
+// scan returns up to limit pairs of a key and its value, from from to before to. If backward, the last comes first.
+func (c *client) scan(ctx context.Context, from, to string, limit int, backward bool) ([][2]any, error) {
+	query := fmt.Sprintf("?from=%s&to=%s&limit=%d&backward=%t", from, to, limit, backward)
+	body, err := c.send(ctx, http.MethodGet, query, "")
+	if err != nil {
+		return nil, err
+	}
+	// An empty result must not be nil, which would become null.
+	pairs := [][2]any{}
+	for line := range strings.Lines(body) {
+		var key string
+		var value int
+		if _, err := fmt.Sscan(line, &key, &value); err != nil {
+			return nil, err
+		}
+		pairs = append(pairs, [2]any{key, value})
+	}
+	return pairs, nil
+}
+
+// batch applies all steps or none. Each is a write, unless the client also exports deleteKey.
+func (c *client) batch(ctx context.Context, steps []Step) error {
+	var lines strings.Builder
+	for _, step := range steps {
+		fmt.Fprintln(&lines, step.Key, step.Value)
+	}
+	_, err := c.send(ctx, http.MethodPost, "", lines.String())
 	return err
 }
 

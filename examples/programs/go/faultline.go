@@ -47,6 +47,7 @@ type Node struct {
 }
 
 // A Step is one step of a transaction. F is "r", "w" or "append", or in a log "send", "poll" or "abort".
+// In a batch, it is "write" or "deleteKey".
 type Step struct {
 	F, Key string
 	Value  int

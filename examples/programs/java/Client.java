@@ -3,6 +3,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A faultline client. Replace the requests with those of your system, or with calls of your driver.
@@ -42,6 +44,35 @@ public final class Client implements AutoCloseable {
   /** Returns once the system has acknowledged the write. */
   public void write(String key, int value) throws IOException, InterruptedException {
     check(send(request(key).PUT(HttpRequest.BodyPublishers.ofString(String.valueOf(value)))));
+  }
+
+  /**
+   * Returns up to {@code limit} keys and their values, from {@code from} to before {@code to}. If
+   * {@code backward}, the last is first. Remove this method if the keys have no order.
+   */
+  public List<List<Object>> scan(String from, String to, int limit, boolean backward)
+      throws IOException, InterruptedException {
+    String query = "?from=" + from + "&to=" + to + "&limit=" + limit + "&backward=" + backward;
+    HttpResponse<String> response = send(request(query).GET());
+    check(response);
+    List<List<Object>> pairs = new ArrayList<>();
+    for (String line : response.body().lines().toList()) {
+      String[] fields = line.split(" ");
+      pairs.add(List.of(fields[0], Integer.valueOf(fields[1])));
+    }
+    return pairs;
+  }
+
+  /**
+   * Applies all steps or none. Each is {@code ["write", key, value]}, unless the client also has
+   * {@code deleteKey}. Remove this method if there are no atomic batches.
+   */
+  public void batch(List<List<String>> steps) throws IOException, InterruptedException {
+    StringBuilder lines = new StringBuilder();
+    for (List<String> step : steps) {
+      lines.append(step.get(1)).append(' ').append(step.get(2)).append('\n');
+    }
+    check(send(request("").POST(HttpRequest.BodyPublishers.ofString(lines.toString()))));
   }
 
   /** Close your driver here. */

@@ -57,7 +57,16 @@ pub struct Node {
     pub options: HashMap<String, Value>,
 }
 
-/// A function that takes a connection and up to three arguments.
+/// One step of a batch. `f` is `write`, or `deleteKey`, which has no value.
+#[derive(Clone, Debug, Deserialize)]
+pub struct Step<V = i32> {
+    pub f: String,
+    pub key: String,
+    #[serde(default)]
+    pub value: V,
+}
+
+/// A function that takes a connection and up to four arguments.
 pub trait Operation<C, Args>: Send + Sync + 'static {
     /// The number of arguments.
     const COUNT: usize;
@@ -65,7 +74,7 @@ pub trait Operation<C, Args>: Send + Sync + 'static {
     fn call(&self, connection: &mut C, args: Vec<Value>) -> Result<Value>;
 }
 
-/// A function that needs no connection, and takes up to three arguments.
+/// A function that needs no connection, and takes up to four arguments.
 pub trait Hook<Args>: Send + Sync + 'static {
     /// The number of arguments.
     const COUNT: usize;
@@ -101,6 +110,7 @@ functions_of!(0);
 functions_of!(1, A0 0);
 functions_of!(2, A0 0, A1 1);
 functions_of!(3, A0 0, A1 1, A2 2);
+functions_of!(4, A0 0, A1 1, A2 2, A3 3);
 
 fn argument<T: DeserializeOwned>(args: &[Value], index: usize) -> Result<T> {
     let given = args.get(index).unwrap_or(&Value::Null);
