@@ -2,6 +2,7 @@
 import { defined } from '../../shared/defined.js';
 import { nemesesIn, PROBE, SINGLE, type Round } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
+import { sharesUnsyncedFile } from './same-bug.js';
 import type { Sighting } from './sighting.js';
 
 /** Something that later lives leave out. With `finding`, they leave out nothing, and go on past it as with --known. */
@@ -21,11 +22,14 @@ export function nextDetour(sightings: readonly Sighting[], taken: readonly Detou
   return detoursAround(latest, sightings).find((detour) => !isTaken(detour));
 }
 
-function detoursAround({ name, fault, operation }: Sighting, sightings: readonly Sighting[]): readonly Detour[] {
+function detoursAround(latest: Sighting, sightings: readonly Sighting[]): readonly Detour[] {
+  const { name, fault, operation } = latest;
   const past: Detour = { sort: 'finding', name };
   if (fault === undefined) return operation === undefined ? [past] : [{ sort: 'operation', name: operation }, past];
   const { nemesis, sequence, point } = fault;
   const ofFault: Detour = { sort: 'fault', name: nemesis };
+  // Any power failure can damage a file that is never synced.
+  if (sharesUnsyncedFile(sightings.slice(0, -1), latest)) return [ofFault];
   if (point !== undefined) {
     const ofFile: Detour = { sort: 'file', name: point.path };
     const files = new Set(sightings.flatMap((one) => one.fault?.point?.path ?? []));

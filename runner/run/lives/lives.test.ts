@@ -18,6 +18,7 @@ const at = (path: string): Circumstances => ({
   point: { phase: 'serving', side: 'after', step: 'write', path },
 });
 const CLAIM = { nature: 'claim' } as const;
+const TABLE = { unsyncedFile: '#.sst' };
 const UNSYNCED = { disk: 'likely' } as const;
 
 function seen(name: string, fault?: Circumstances, more: Partial<Sighting> = {}): Sighting {
@@ -31,6 +32,7 @@ function seen(name: string, fault?: Circumstances, more: Partial<Sighting> = {})
     nature: name === 'stuck' ? 'failure' : isAnswer ? 'answer' : 'divergence',
     fault,
     disk: fault?.nemesis === 'power' ? 'possible' : 'none',
+    unsyncedFile: undefined,
     operation: undefined,
     ...more,
   };
@@ -53,6 +55,11 @@ describe('the findings of several lives', () => {
     ['any wrong answer after lost data', seen('lost write', POWER, UNSYNCED), seen('stale read', POWER)],
     ['two sorts of wrong claim to lead', seen('two leaders', CUT, CLAIM), seen('reused term', CUT, CLAIM)],
     ['names that came together', seen('lost write', CUT, { symptoms: ['stuck'] }), seen('stuck', CUT)],
+    [
+      'a failed start and a loss after cuts that damaged the same file',
+      seen('bad table', POWER, { ...TABLE, nature: 'failure' }),
+      seen('lost write', at('log'), { ...TABLE, ...UNSYNCED }),
+    ],
     ['what needs no fault, under a fault', seen('stale read'), seen('stale read', POWER)],
     ['a finding that a life went on past', seen('stale read'), seen('stale read', CUT, { isKnown: true })],
   ])('are one for %s', (_, first, second) => expect(distinct(first, second)).toBe(1));

@@ -10,10 +10,17 @@ export function isSameBug(earlier: readonly Sighting[], later: Sighting): boolea
   // A life that goes on past a finding has it as a known one.
   if (later.isKnown) return earlier.some((one) => namesOf(one).includes(later.name));
   if (earlier[0]?.isKnown === true) return false;
+  if (sharesUnsyncedFile(earlier, later)) return true;
   const isOfDisk = earlier.some(({ disk }) => disk === 'likely');
   if (isOfDisk && later.disk === 'none') return false;
   if (!isOfDisk && later.disk === 'likely') return false;
   return earlier.some((one) => areAlike(one, later));
+}
+
+/** A disk error has its own ways to harm a file, so both must have followed a plain power failure. */
+export function sharesUnsyncedFile(earlier: readonly Sighting[], later: Sighting): boolean {
+  const fileOf = ({ fault, unsyncedFile }: Sighting) => (fault?.nemesis === 'power' ? unsyncedFile : undefined);
+  return fileOf(later) !== undefined && earlier.some((one) => fileOf(one) === fileOf(later));
 }
 
 function areAlike(one: Sighting, other: Sighting): boolean {

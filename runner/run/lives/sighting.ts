@@ -10,7 +10,7 @@ import { decisiveFindings } from '../../analysis/results.js';
 import { runFindings } from '../../store/run-findings.js';
 import type { Plan, StoredResults } from '../../store/schema.js';
 import type { Course } from './course.js';
-import { diskRoleIn, suspectOf, type DiskRole } from './suspect.js';
+import { diskRoleIn, suspectOf, unsyncedFileIn, type DiskRole } from './suspect.js';
 
 /** These show that the data of a system is wrong, and not just an answer or a claim to lead. */
 const DIVERGENCE: ReadonlySet<string> = new Set([
@@ -38,6 +38,8 @@ export interface Sighting {
   /** The fault that has most likely led to it. Undefined if it came before all faults. */
   readonly fault: Circumstances | undefined;
   readonly disk: DiskRole;
+  /** See `unsyncedFileIn`. */
+  readonly unsyncedFile: string | undefined;
   /** The operation that showed it, if the load can do without that one. */
   readonly operation: string | undefined;
 }
@@ -77,6 +79,7 @@ export function sightingOf(evidence: Evidence): Sighting | undefined {
     isMute: isMute(results, history),
     fault: circumstancesOf(incident, evidence),
     disk: diskRoleIn(incident, history, plan),
+    unsyncedFile: unsyncedFileIn(incident, history),
     operation,
   };
 }

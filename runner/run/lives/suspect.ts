@@ -1,5 +1,6 @@
 /** Works out which faults may have led to the finding of a life. */
 import { changesData } from '../../../src/history/changes.js';
+import { kindOfFile } from '../../../src/history/crash-points.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import type { Operation } from '../../../src/history/op.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
@@ -40,6 +41,24 @@ export function diskRoleIn(incident: Incident | undefined, history: AnalyzedHist
   // The others make up for what a few nodes have lost.
   const mayBe = before.some((fault) => harmsDisks(fault, plan)) || since.some((fault) => isOfDisk(fault, plan));
   return mayBe ? 'possible' : 'none';
+}
+
+/**
+ * The kind of file that the power failures around an incident have damaged because it was never synced, if there is
+ * just one. Such a file makes a node fail or answer wrongly in many ways, depending on what is left of it.
+ */
+export function unsyncedFileIn(incident: Incident | undefined, history: AnalyzedHistory): string | undefined {
+  const { before, since } = faultsAround(incident, history);
+  const faults = new Set([...since, ...before.slice(-1)].map(({ startIndex }) => startIndex));
+  const damage = history.powerCuts.filter(({ fault }) => faults.has(fault.startIndex)).flatMap((cut) => damageOf(cut));
+  const paths = damage
+    .filter(({ isMinor }) => !isMinor)
+    .flatMap((one) => {
+      if (one.kind === 'emptied') return one.step.path;
+      return one.kind === 'unsynced' && one.file.synced === undefined ? one.file.path : [];
+    });
+  const [kind, ...others] = new Set(paths.map(kindOfFile));
+  return others.length === 0 ? kind : undefined;
 }
 
 /** False if a power failure has recorded what it took back, and none of that is as old as the write. */
