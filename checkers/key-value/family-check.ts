@@ -54,8 +54,8 @@ export interface WrongRow {
 }
 
 export interface FamilyResult {
-  /** For each key, the first that was wrong. */
-  readonly wrongReads: readonly WrongRead[];
+  /** For each key, the first that was wrong, and all that have missed the same change. */
+  readonly wrongReads: readonly (readonly [WrongRead, ...WrongRead[]])[];
   readonly wrongRows: readonly WrongRow[];
   readonly writtenKeys: number;
   readonly deletedKeys: number;
@@ -115,7 +115,7 @@ class Keys {
   /** Lets a scan pass quickly over the numbers that were never written. */
   readonly #isUsed: Uint8Array;
   readonly #byValue = new Map<unknown, Version>();
-  readonly #wrongReads = new Map<number, WrongRead>();
+  readonly #wrongReads = new Map<number, [WrongRead, ...WrongRead[]]>();
   readonly #wrongRows: WrongRow[] = [];
 
   constructor(private readonly family: KeyFamily) {
@@ -179,7 +179,9 @@ class Keys {
   }
 
   #noteWrong(wrong: WrongRead): void {
-    if (!this.#wrongReads.has(wrong.number)) this.#wrongReads.set(wrong.number, wrong);
+    const earlier = this.#wrongReads.get(wrong.number);
+    if (earlier === undefined) this.#wrongReads.set(wrong.number, [wrong]);
+    else if (earlier[0].missed?.operation === wrong.missed?.operation) earlier.push(wrong);
   }
 }
 

@@ -15,11 +15,12 @@ import {
 import { foundBy, isRead, type WrongRead, type WrongRow } from './family-check.js';
 import { answerWords, changeWords, keyWords, nodeOf, scanWords, shapeWords, storyOf, valueWords } from './words.js';
 
-/** A key that is found sooner after its delete may just be slow to go. */
+/** A change that is missing for a shorter time may just be slow to show. */
 const LAG_MS = 1000;
 /** A cluster that loses or delays all kinds of writes shows that more plainly on the usual keys. */
 export const RANK = { own: 0.5, general: 2 };
-const PAGES = 'If the system limits the size of a result, let scan ask for further pages until it has `limit` pairs.';
+const PAGES =
+  'If the system limits the size of a result, let scan ask for further pages until it has reached its limit.';
 
 export interface Scene {
   readonly family: KeyFamily;
@@ -34,25 +35,26 @@ export interface Scene {
 type Missed = NonNullable<WrongRead['missed']>;
 type Reading = Pick<Anomaly, 'kind' | 'title' | 'rank' | 'advice'> & { readonly brief: string };
 
-/** The answers about a key since a change, which either show that change or repeat the wrong answer. */
+/** The answers about a key since a change, which either show that change or miss it. */
 interface Answers {
   readonly right: readonly Operation[];
   readonly wrong: readonly Operation[];
 }
 
-export function findingOf(wrong: WrongRead, scene: Scene): Anomaly {
+export function findingOf(wrongReads: readonly [WrongRead, ...WrongRead[]], scene: Scene): Anomaly {
+  const [wrong] = wrongReads;
   const { missed } = wrong;
   if (missed === undefined) return strayValue(wrong, scene);
   const evidence = missed.witness ?? missed.operation;
   const later = scene.operations.filter((one) => isRead(one) && isOk(one) && precedes(evidence, one));
-  const finding = (value: unknown) => later.filter((one) => foundBy(one, scene.family, wrong.number) === value);
-  const answers = { right: finding(missed.value), wrong: finding(wrong.found) };
+  const right = later.filter((one) => foundBy(one, scene.family, wrong.number) === missed.value);
+  const answers = { right, wrong: wrongReads.map(({ read }) => read) };
   if (missed.value !== null) return explained(wrong, missed, missedWrite(wrong, missed, answers, scene), scene);
-  const read = answers.wrong.find((one) => isBack(one, missed.operation, answers));
-  if (read === undefined) return explained(wrong, missed, lateDelete(wrong, scene), scene);
-  const delay = showMs(msBetween(missed.operation, read));
-  const brief = `A deleted key came back: ${answerWords({ ...wrong, read }, scene.family)}, ${delay} after its delete.`;
-  return explained({ ...wrong, read }, missed, { kind: KEY_CAME_BACK, brief, rank: RANK.own }, scene);
+  const back = wrongReads.find(({ read }) => isBack(read, missed.operation, answers));
+  if (back === undefined) return explained(wrong, missed, lateDelete(wrong, scene), scene);
+  const delay = showMs(msBetween(missed.operation, back.read));
+  const brief = `A deleted key came back: ${answerWords(back, scene.family)}, ${delay} after its delete.`;
+  return explained(back, missed, { kind: KEY_CAME_BACK, brief, rank: RANK.own }, scene);
 }
 
 /** Whether the node had already lost sight of the key, or has kept it for good. */
@@ -81,7 +83,9 @@ function missedWrite(wrong: WrongRead, missed: Missed, answers: Answers, scene: 
     return { kind: 'lost-acknowledged', title: 'lost write', brief, rank: generalRank(scene) };
   if (read.invoke.f !== SCAN || found !== null) return { kind: 'stale-read', brief, rank: generalRank(scene) };
   const skipped = `A scan at ${nodeOf(read)} skipped ${keyWords(family, number)}, which had been written.`;
-  return { kind: 'skipped-key', brief: skipped, rank: RANK.own, advice: PAGES };
+  const { rows = [], backward } = read.completion?.value as RecordedScan;
+  const isAtEnd = rows.every(([key]) => (backward ? Number(key) > number : Number(key) < number));
+  return { kind: 'skipped-key', brief: skipped, rank: RANK.own, ...(isAtEnd && { advice: PAGES }) };
 }
 
 /** Scans in one direction may all have skipped a key that is there, and a node of a cluster may have lagged. */
@@ -89,7 +93,8 @@ function isLost({ right, wrong }: Answers, { isOneNode, finalIndex }: Scene): bo
   const last = wrong.at(-1);
   if (last === undefined || right.some((other) => !precedes(other, last))) return false;
   const ways = new Set(wrong.map(({ invoke: { value } }) => (value as RecordedScan | null)?.backward));
-  return (ways.has(undefined) || ways.size > 1) && (isOneNode || last.invoke.index > finalIndex);
+  const hasLasted = last.invoke.index > finalIndex || (isOneNode && msBetween(wrong[0] ?? last, last) > LAG_MS);
+  return hasLasted && (ways.has(undefined) || ways.size > 1);
 }
 
 function generalRank({ isOneNode }: Scene): number {

@@ -49,7 +49,7 @@ function check(history: History, { nodes }: CheckContext): CheckResult {
     const scene: Scene = { family, operations, isOneNode: nodes.length === 1, finalIndex, writerOf };
     findings.push(...wrongRows.slice(0, EXAMPLES).map((row) => misplacedKey(row, scene)));
     for (const wrong of wrongReads.slice(0, EXPLAINED.inFamily))
-      if (wrong.missed !== undefined || ++counts.strayValues <= EXPLAINED.strayValues)
+      if (wrong[0].missed !== undefined || ++counts.strayValues <= EXPLAINED.strayValues)
         findings.push(findingOf(wrong, scene));
   }
   if (findings.length === 0) return validResult(counts.written, counts.deleted);
@@ -57,7 +57,9 @@ function check(history: History, { nodes }: CheckContext): CheckResult {
   return {
     valid: false,
     summary: `${counts.affected} of ${plural(total, 'key')} of the changing load had a wrong read`,
-    anomalies: [...groupBy(findings, ({ kind }) => kind).values()].flatMap(firstExamples),
+    anomalies: [...groupBy(findings, ({ kind }) => kind).values()].flatMap((alike) =>
+      examplesOf(alike, findings.length < counts.affected),
+    ),
     extent: { unit: 'key', total, affected: counts.affected },
   };
 }
@@ -68,8 +70,10 @@ function validResult(written: number, deleted: number): CheckResult {
   return { valid: true, summary: remarks.join(', '), anomalies: [], extent: { unit: 'key', remarks } };
 }
 
-function firstExamples(alike: readonly Anomaly[]): readonly Anomaly[] {
-  return alike.toSorted((a, b) => (a.culprit ?? 0) - (b.culprit ?? 0)).slice(0, EXAMPLES);
+function examplesOf(alike: readonly Anomaly[], mayBeMore: boolean): readonly Anomaly[] {
+  const tally = `${mayBeMore ? 'at least ' : ''}${plural(alike.length, 'key')}`;
+  const first = alike.toSorted((a, b) => (a.culprit ?? 0) - (b.culprit ?? 0)).slice(0, EXAMPLES);
+  return first.map((finding) => ({ ...finding, tally }));
 }
 
 function familiesIn({ table, clients }: History): ReadonlyMap<KeyFamily, OperationList> {

@@ -38,7 +38,8 @@ it.each<[string, readonly Call[], readonly string[]]>([
   ['is back for a while', [ADD, DELETE, GONE, FOUND, GONE], ['resurrected-key']],
   ['is there for good', [ADD, DELETE, FOUND], ['resurrected-key']],
   ['is slow to go', [ADD, DELETE, FOUND, GONE], ['late-delete']],
-  ['is gone too early', [ADD, GONE, DELETE], ['lost-acknowledged']],
+  ['is gone too early', [ADD, GONE, DELETE, GONE], ['stale-read']],
+  ['is gone for good', [ADD, GONE, GONE], ['lost-acknowledged']],
   ['is slow to come', [ADD, GONE, FOUND], ['stale-read']],
   ['has another value', [ADD, ['read', [8]]], ['phantom-value']],
 ])('judges a key that %s', async (_, calls, kinds) => {

@@ -157,6 +157,8 @@ export interface Run<Options = unknown> {
   readonly id: string;
   /** The seed from which all of the run's random choices are derived. */
   readonly seed: number;
+  /** For the generators of a workload: the number of this life, if it is not the run's first. */
+  readonly life?: number;
   /** The run's seeded random generator. Call `fork` with your own label to get an independent stream. */
   readonly random: Random;
   /** The run's clock. Use it for delays and timeouts, because time is virtual in a simulation. */

@@ -10,6 +10,7 @@ import {
   type BatchStep,
   type Call,
   type CheckContext,
+  type Generator,
   type Op,
   type Run,
   type ScanRange,
@@ -111,8 +112,13 @@ async function play(setting: Setting) {
     const { type, value } = store.perform({ ...call, value: packing?.unpack(call) ?? call.value });
     return { type, latencyMs: 8, value: type === 'ok' ? (packing?.pack(call, value) ?? value) : call.value };
   };
-  const { ops } = gen.simulate(gen.clients(load), { threads: 8, seed, model } as Parameters<typeof gen.simulate>[1]);
-  const events = ops.map((op) => ({ ...op, node: 'n1' }));
+  const simulate = (work: Generator) =>
+    gen.simulate(gen.clients(work), { threads: 8, seed, model } as Parameters<typeof gen.simulate>[1]).ops;
+  const ops = simulate(load);
+  const families = [...new Set(ops.flatMap(({ key }) => familyOf(key)?.name ?? []))];
+  const final = simulate(registerWorkload.final(run, families)).map((op) => ({ ...op, process: 1000 }));
+  const phase = { process: 'runner', type: 'info', f: 'phase', value: 'final', time: 0 } as const;
+  const events = [...ops, phase, ...final].map((op, index): Op => ({ ...op, index, node: 'n1' }));
   const calls = events.filter(({ type, key }) => type === 'invoke' && isShaped(key));
   return { store, calls, result: await keyValue.check(History.from(events), CONTEXT) };
 }
@@ -163,5 +169,6 @@ it.each<[Bug, string, RegExp]>([
   const { result } = await play({ bug, doubt: bug === 'tears' ? 0.05 : 0 });
   const finding = result.anomalies.find((each) => each.kind === kind);
   expect(finding?.brief).toMatch(brief);
+  if (bug === 'skips') expect(new Set(result.anomalies.map((each) => each.kind))).toEqual(new Set([kind]));
   expect(keyValue.stands?.(finding!)).toBe(true);
 });

@@ -121,8 +121,8 @@ export class Recording {
   get workloadRun(): Run {
     const watch = this.#disruptions;
     const livenessBoundMs = (this.limits ?? this.patience) && this.livenessBoundMs;
-    const { deletes, rangeOperations } = this.plan;
-    const changes = defined({ livenessBoundMs, deletes, rangeOperations });
+    const { deletes, rangeOperations, life } = this.plan;
+    const changes = defined({ livenessBoundMs, deletes, rangeOperations, life: life?.number });
     const run = Object.keys(changes).length === 0 ? this.run : { ...this.run, ...changes };
     return watch === undefined ? run : { ...run, disruptions: () => watch.current };
   }

@@ -37,7 +37,7 @@ const DRAWS_PER_TURN = 16;
 
 interface Setting {
   readonly scale: Scale;
-  readonly seed: number;
+  readonly random: Random;
   readonly disruptions: Run['disruptions'];
 }
 
@@ -68,21 +68,25 @@ interface Step {
 export function withShapes(run: Run, write: string, load: Generator): Generator {
   if (!hasShapedKeys(run)) return load;
   const scale = scaleOf(run, write);
-  return new Shaping({ scale, seed: run.seed, disruptions: run.disruptions }, load, {
-    turns: 0,
-    startNs: undefined,
-    shapes: 0,
-    shape: undefined,
-    calls: 0,
-    open: 0,
-    families: [],
-    nextValue: FIRST_SHAPED_VALUE,
-    used: { keys: 0, bytes: 0 },
-    limits: {},
-    latest: [],
-    doubtful: [],
-    disruptions: 0,
-  });
+  return new Shaping(
+    { scale, random: Random.fromSeed(run.seed).fork(`life ${run.life ?? 1}`), disruptions: run.disruptions },
+    load,
+    {
+      turns: 0,
+      startNs: undefined,
+      shapes: 0,
+      shape: undefined,
+      calls: 0,
+      open: 0,
+      families: [],
+      nextValue: FIRST_SHAPED_VALUE,
+      used: { keys: 0, bytes: 0 },
+      limits: {},
+      latest: [],
+      doubtful: [],
+      disruptions: 0,
+    },
+  );
 }
 
 class Shaping implements Generator {
@@ -141,8 +145,8 @@ class Shaping implements Generator {
 
   #withShape(state: State): State {
     if (state.calls > 0) return state;
-    const { scale, seed } = this.setting;
-    const shape = drawShape(state.shapes, state.families, scale, Random.fromSeed(seed).fork(`shape ${state.shapes}`));
+    const { scale, random } = this.setting;
+    const shape = drawShape(state.shapes, state.families, scale, random.fork(`shape ${state.shapes}`));
     const isNew = !state.families.includes(shape.family);
     const families = isNew ? [...state.families, shape.family].slice(-FAMILIES) : state.families;
     return { ...state, shapes: state.shapes + 1, shape, calls: shape.calls, families };
