@@ -29,8 +29,8 @@ const SECOND_DOCTOR = 'doctor --plugin ./pair.mjs';
 function tagsOf(page: string, command: string): string[] {
   if (LONG_PAGES.includes(page) || [GENERATED_ADAPTER, SECOND_DOCTOR].some((words) => command.includes(words)))
     return ['long'];
-  // Later commands need the adapter, in either tier.
-  return command.includes('init adapter') ? BOTH_TIERS.tags : [];
+  // Later commands need the adapters, in either tier.
+  return /init adapter|pair\*\.mjs/.test(command) ? BOTH_TIERS.tags : [];
 }
 
 /** The installation needs the real package managers, and has tests of its own. */
