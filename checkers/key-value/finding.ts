@@ -9,6 +9,7 @@ import {
   showMs,
   type Anomaly,
   type KeyFamily,
+  type KeyRun,
   type Operation,
   type RecordedScan,
 } from '../../src/internal.js';
@@ -26,6 +27,8 @@ export interface Scene {
   readonly family: KeyFamily;
   readonly operations: readonly Operation[];
   readonly isOneNode: boolean;
+  /** The indices of the events of faults and exits. */
+  readonly faults: readonly number[];
   /** The index at which the final phase began, or Infinity. */
   readonly finalIndex: number;
   /** Returns the change that had this value, in any family. */
@@ -74,18 +77,39 @@ function missedWrite(wrong: WrongRead, missed: Missed, answers: Answers, scene: 
   const { family } = scene;
   const answer = answerWords(wrong, family);
   const { operation, witness } = missed;
-  if (operation.invoke.f === BATCH && witness !== undefined && foundBy(witness, family, number) !== missed.value) {
+  if (operation.invoke.f === BATCH && witness !== undefined && isPartlyThere(operation, read, scene)) {
     const brief = `Half a batch: ${answer}, although another key of that batch had been read.`;
     return { kind: 'partial-batch', title: 'half a batch', brief, rank: RANK.own };
   }
   const brief = `${answer}, although ${valueWords(missed.value)} had been written.`;
   if (witness === undefined && isLost(answers, scene))
     return { kind: 'lost-acknowledged', title: 'lost write', brief, rank: generalRank(scene) };
-  if (read.invoke.f !== SCAN || found !== null) return { kind: 'stale-read', brief, rank: generalRank(scene) };
+  const isSkip = read.invoke.f === SCAN && found === null && isStillStored(operation, read, answers, scene);
+  if (!isSkip) return { kind: 'stale-read', brief, rank: generalRank(scene) };
   const skipped = `A scan at ${nodeOf(read)} skipped ${keyWords(family, number)}, which had been written.`;
   const { rows = [], backward } = read.completion?.value as RecordedScan;
   const isAtEnd = rows.every(([key]) => (backward ? Number(key) > number : Number(key) < number));
   return { kind: 'skipped-key', brief: skipped, rank: RANK.own, ...(isAtEnd && { advice: PAGES }) };
+}
+
+/** Whether the node still shows some of a batch. Otherwise it may lag, or the whole batch may have been taken back. */
+function isPartlyThere(batch: Operation, wrong: Operation, { operations }: Scene): boolean {
+  const runs = batch.invoke.value as readonly KeyRun[];
+  const isOfBatch = (found: unknown): boolean =>
+    runs.some(({ value, count }) => value !== null && value <= Number(found) && Number(found) < value + count);
+  const answers = operations.filter((one) => isRead(one) && isOk(one) && answeredBy(one) === answeredBy(wrong));
+  const fromThen = answers.filter((one) => one.invoke.index === wrong.invoke.index || precedes(wrong, one));
+  return fromThen.some(({ invoke, completion }) => {
+    const value = completion?.value;
+    return invoke.f === SCAN ? (value as RecordedScan).rows?.some(([, found]) => isOfBatch(found)) : isOfBatch(value);
+  });
+}
+
+/** Whether a key that a scan lacks must be there. A fault can lose it, and can make a node of a cluster lag. */
+function isStillStored(write: Operation, scan: Operation, { right }: Answers, { faults, isOneNode }: Scene): boolean {
+  const lastFault = faults.findLast((index) => index < (scan.completion?.index ?? Infinity)) ?? -1;
+  if (!isOneNode) return lastFault < 0;
+  return lastFault < write.invoke.index || right.some((other) => precedes(scan, other));
 }
 
 /** Scans in one direction may all have skipped a key that is there, and a node of a cluster may have lagged. */

@@ -1,6 +1,8 @@
 import {
+  exitNote,
   familyOf,
   groupBy,
+  isFaultEvent,
   phaseStart,
   plural,
   type Anomaly,
@@ -37,6 +39,7 @@ export const keyValue: Checker = {
 function check(history: History, { nodes }: CheckContext): CheckResult {
   const families = familiesIn(history);
   const finalIndex = phaseStart(history.notes, 'final')?.index ?? Infinity;
+  const faults = history.notes.filter((op) => isFaultEvent(op) || exitNote(op) !== undefined).map(({ index }) => index);
   const findings: Anomaly[] = [];
   const counts = { written: 0, deleted: 0, affected: 0, strayValues: 0 };
   for (const [family, list] of families) {
@@ -46,7 +49,7 @@ function check(history: History, { nodes }: CheckContext): CheckResult {
     counts.deleted += deletedKeys;
     counts.affected += wrongReads.length + wrongRows.length;
     const writerOf = (value: unknown) => writerIn(families, value);
-    const scene: Scene = { family, operations, isOneNode: nodes.length === 1, finalIndex, writerOf };
+    const scene: Scene = { family, operations, isOneNode: nodes.length === 1, faults, finalIndex, writerOf };
     findings.push(...wrongRows.slice(0, EXAMPLES).map((row) => misplacedKey(row, scene)));
     for (const wrong of wrongReads.slice(0, EXPLAINED.inFamily))
       if (wrong[0].missed !== undefined || ++counts.strayValues <= EXPLAINED.strayValues)

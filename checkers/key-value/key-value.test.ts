@@ -47,6 +47,18 @@ it.each<[string, readonly Call[], readonly string[]]>([
   expect([valid, anomalies.map(({ kind }) => kind)]).toEqual([kinds.length === 0, kinds]);
 });
 
+const BATCH: Call = ['batch', [{ first: 1, count: 2, stride: 1, value: 7 }], 'info', 'f0kN'];
+const readOf = (number: number, found: number | null): Call => ['read', found, 'ok', `f0k${number}`];
+
+it.each<[string, readonly Call[], readonly string[]]>([
+  ['lands late', [BATCH, readOf(2, null), readOf(1, 7), readOf(2, 8)], []],
+  ['is half there', [BATCH, readOf(1, 7), readOf(2, null), readOf(1, 7)], ['partial-batch']],
+  ['is taken back as a whole', [BATCH, readOf(1, 7), readOf(2, null), readOf(1, null)], ['stale-read', 'stale-read']],
+])('judges a batch with an unknown outcome that %s', async (_, calls, kinds) => {
+  const { anomalies } = await keyValue.check(historyOf(...calls), CONTEXT);
+  expect(anomalies.map(({ kind }) => kind)).toEqual(kinds);
+});
+
 it('leaves the other keys to the usual checker, with the indices of their events', async () => {
   const checker = onOtherKeys(checkerOf({ checker: 'linearizable', options: { model: 'set' } }));
   const check = (found: readonly number[]) =>
