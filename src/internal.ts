@@ -81,6 +81,7 @@ export {
   anyInForce,
   faultsOf,
   inForce,
+  isFaultEvent,
   kindHit,
   nemesisOf,
   pairFaults,

@@ -8,6 +8,7 @@ import {
   keysIn,
   plural,
   SCAN,
+  showCount,
   type AnomalyMoment,
   type KeyFamily,
   type KeyRun,
@@ -59,7 +60,7 @@ export function scanWords({ invoke }: Operation, family: KeyFamily): string {
 export function shapeWords({ name, count, valueBytes }: KeyFamily): string {
   if (count === 1) return '';
   const values = valueBytes === 0 ? 'small values' : `values of up to ${plural(valueBytes, 'byte')}`;
-  return `The load had room for ${plural(count, 'such key')}, of ${name.length} characters and with ${values}.`;
+  return `The key is one of up to ${showCount(count)} with ${name.length} characters and ${values}.`;
 }
 
 /** The change that bears on a wrong read, the read that had seen its effect, and the wrong read itself. */
@@ -76,7 +77,8 @@ export function storyOf(wrong: WrongRead, family: KeyFamily, change?: Operation,
     ...(witness === undefined ? [] : [momentOf(witness, 'read a value that this call had written.', 'seen')]),
     { ...momentOf(read, text, result), wrong: true },
   ];
-  return moments.toSorted((a, b) => (a.time ?? 0) - (b.time ?? 0));
+  const shape = shapeWords(family);
+  return [...moments.toSorted((a, b) => (a.time ?? 0) - (b.time ?? 0)), ...(shape === '' ? [] : [{ text: shape }])];
 }
 
 function changeMoment(change: Operation, { missed, number, found }: WrongRead): AnomalyMoment {
