@@ -161,6 +161,7 @@ export type { SetUse } from './history/unordered.js';
 export * from './log-tail.js';
 export * from './options/define-suite.js';
 export { adminCallsOf, defineAdmin, type Admin, type AdminCall } from './plugin/admin.js';
+export { aftermathOf } from './plugin/aftermath.js';
 export type * from './plugin/app-tests.js';
 export * from './plugin/bank.js';
 export { interceptCalls } from './plugin/call-interceptor.js';

@@ -51,11 +51,12 @@ export function roundsLines(plan: StoredPlan, width: number): readonly string[] 
   ];
 }
 
-function familyText({ name, priority, budgetMs }: Family): string {
+function familyText({ name, priority, budgetMs, joins }: Family): string {
+  const shared = joins === undefined ? '' : `, in the time of ${joins}`;
   const budget = budgetMs === undefined ? '' : `, owed for up to ${formatDuration(budgetMs)}`;
   const known = [...FAMILIES, ...APPLICATION_FAMILIES, RECONNECTIONS, EACH_KIND];
   const description = known.find((family) => family.name === name)?.description ?? '';
-  return `${name} (priority ${priority}${budget}): ${description}`;
+  return `${name} (priority ${priority}${budget}${shared}): ${description}`;
 }
 
 function roundLines(round: Round, electionMs: number, width: number): readonly string[] {

@@ -1,4 +1,6 @@
 import {
+  aftermathOf,
+  callOff,
   FaultlineError,
   keyOfPoint,
   nameFailure,
@@ -13,7 +15,7 @@ import {
 import { Downing, type DowningStart } from '../shared/downing.js';
 import { comebackOf, endWords, killForSure } from '../shared/node-fault.js';
 
-/** How long a node runs on after the error, unless it exits. A start gets further time to end. */
+/** How long a node runs on after the error, unless it exits or its round decides. A start gets further time to end. */
 const RUN_ON_MS = 800;
 const START_MS = 3000;
 /** How long the fault waits for an operation that it can fail. */
@@ -109,8 +111,14 @@ export class FileErrorFault extends Downing<FileErrorStart> {
   async #runOn(node: Node, { phase }: CrashPoint, signal: AbortSignal): Promise<void> {
     const { run } = this;
     if (phase !== 'serving') await comebackOf(run, node, signal, START_MS);
-    const wait = { clock: run.clock, timeoutMs: RUN_ON_MS, intervalMs: POLL_MS, signal };
-    await waitUntil(`the end of ${node.name}`, () => node.lastEnd(), wait).catch(() => undefined);
+    const over = new AbortController();
+    const waiting = AbortSignal.any([signal, over.signal]);
+    const awaitExit = async (): Promise<void> => {
+      while ((await node.lastEnd()) === undefined) await run.clock.sleep(POLL_MS, waiting);
+    };
+    const hasHadTime = aftermathOf(run)?.(waiting) ?? run.clock.sleep(RUN_ON_MS, waiting);
+    await Promise.race([awaitExit(), hasHadTime]).catch(() => undefined);
+    callOff(over);
   }
 }
 

@@ -5,8 +5,8 @@ import { PROBE, type Round } from './rounds.js';
 /** The schedule that owes every sequence. */
 export const COMPLETE = 'complete';
 
-/** Owed rounds are played in this order. A `repeat` takes a round to a further shard. */
-export const PRIORITY = { probe: 0, requested: 1, early: 2, eachPart: 3, usual: 4, repeat: 5 } as const;
+/** Owed rounds are played in this order. `points` are a single node's. A `repeat` takes a round to a further shard. */
+export const PRIORITY = { probe: 0, requested: 1, points: 1.75, early: 2, eachPart: 3, usual: 4, repeat: 5 } as const;
 
 export const familySchema = z.object({
   name: z.string(),
@@ -16,6 +16,11 @@ export const familySchema = z.object({
   share: z.number().positive(),
   /** Once the family has had this much time, the run owes it nothing more. That matters in slow systems. */
   budgetMs: z.number().exactOptional(),
+  /**
+   * The family whose budget this one shares. Once that one is owed nothing more, the rounds of this one no longer
+   * extend the load, but have the first claim to the time that is left.
+   */
+  joins: z.string().exactOptional(),
   /** Set if the family gets no time beyond its budget, even in a long or complete run. */
   isCapped: z.literal(true).exactOptional(),
   /**

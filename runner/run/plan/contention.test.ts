@@ -19,7 +19,7 @@ it('a single node with time to spare contends for longer, with spare clients tha
 });
 
 it('only a load with deletes gets time for its shapes', () => {
-  expect(planOf(ALONE)).toMatchObject({ deletes: true, burst: { ms: 20_000, contention: { shapingMs: 8000 } } });
+  expect(planOf(ALONE)).toMatchObject({ deletes: true, burst: { ms: 12_000, contention: { shapingMs: 8000 } } });
   expect(planOf({ ...ALONE, workload: ['counter'] }).burst?.contention).toEqual({ clients: 10, operations: 10_000 });
 });
 

@@ -3,8 +3,10 @@
  * need many clients on few keys, and no fault. `record/contention.ts` plays it.
  */
 import type { TestOptions } from '../../../src/options/test-options.js';
+import { defined } from '../../shared/defined.js';
+import type { StoredFamily } from '../../store/families.js';
 import { assumedElectionMs, owedMsOf } from '../../store/round-length.js';
-import { crashesAtPoints } from '../../store/rounds.js';
+import { CRASH_POINTS, crashesAtPoints } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
 import { CALM_MS, usualLoadMs } from '../../store/timing.js';
 import type { Load } from './load.js';
@@ -15,7 +17,7 @@ type Options = Partial<Pick<TestOptions, 'nemesis' | 'schedule'>>;
 const LEAST_CLIENTS = 10;
 /** A contention ends at the first of its limits. The brief one fits into the calm that every load begins with. */
 const BRIEF = { ms: CALM_MS, operations: 3000 };
-const LONG = { ms: 20_000, operations: 10_000 };
+const LONG = { ms: 12_000, operations: 10_000 };
 /** The time for the load of changing shapes. In less than the least, it would try too few of them. */
 const SHAPING_MS = { least: 2000, most: 8000 };
 /** The share of their load that independent faults can spare. */
@@ -36,7 +38,15 @@ export function withContention(plan: Plan, options: Options, load: Load): Plan {
   const ms = Math.min(LONG.ms, BRIEF.ms + spareMs - shapingMs);
   const { operations } = spareMs > 0 ? LONG : BRIEF;
   const contention = { clients, operations, ...(shapingMs > 0 && { shapingMs }) };
-  return { ...plan, burst: { ...(!load.allowsBursts && rate > 0 && { rate }), ms, contention } };
+  const burst = { ...(!load.allowsBursts && rate > 0 && { rate }), ms, contention };
+  const families = plan.families?.map((family) => afterGivingUp(family, ms + shapingMs - BRIEF.ms));
+  return { ...plan, burst, ...defined({ families }) };
+}
+
+/** Points that use up their budget leave no time over, so the contention takes its time from there. */
+function afterGivingUp(family: StoredFamily, ms: number): StoredFamily {
+  const { name, budgetMs } = family;
+  return name === CRASH_POINTS && budgetMs !== undefined ? { ...family, budgetMs: budgetMs - ms } : family;
 }
 
 /**

@@ -71,6 +71,9 @@ const TIMEOUTS = ['long-cut', 'long-pause'];
 const SLOW_FOR_FIRST_RUN = ['held-requests', 'half-repaired', 'seesaw', ...TIMEOUTS];
 
 const POWER_CYCLES = 30;
+/** A cut right after an acknowledgment is at no point, so a run with points still owes a few power cycles. */
+const CYCLES_BESIDE_POINTS = 4;
+const POINTS_SHARE = 60;
 const LOSSES = 10;
 /** How often a nemesis may try another kind of fault, if none has taken effect. */
 const TRIES = 3;
@@ -120,6 +123,7 @@ export const FAMILIES: readonly FamilyRule[] = [
     suits: (run) => run.isDefault && !isShort(run),
     priority: PRIORITY.early,
     share: 6,
+    isDispensable: (run) => putsPointsFirst(run) && !run.namesNemeses,
     owed: (draw) => draw.once(CONNECTION_SEQUENCES),
   },
   {
@@ -167,8 +171,9 @@ export const FAMILIES: readonly FamilyRule[] = [
   {
     name: CRASH_POINTS,
     description: 'Crashes a node of each tier at every point among its file operations, while maintenance runs.',
-    share: 60,
-    budgetMs: (run) => (run.isDefault ? 60_000 + 30_000 * run.pointRounds.length : undefined),
+    priority: priorityOfPoints,
+    share: POINTS_SHARE,
+    budgetMs: pointsBudgetMs,
     // A node that restarts is not appointed again before it has caught up, so it matters less what it has kept.
     isDispensable: (run) => run.isDefault && appointsLeaders(run),
     owed: (_draw, run) => run.pointRounds,
@@ -176,7 +181,9 @@ export const FAMILIES: readonly FamilyRule[] = [
   {
     name: ERROR_POINTS,
     description: 'Lets each file operation of a node in each tier fail once, and then restarts that node.',
-    share: 20,
+    priority: priorityOfPoints,
+    share: (run) => (putsPointsFirst(run) ? POINTS_SHARE : 20),
+    joins: (run) => (putsPointsFirst(run) && !run.namesErrors ? CRASH_POINTS : undefined),
     budgetMs: errorsBudgetMs,
     isDispensable: (run) => run.isDefault && !run.namesErrors && appointsLeaders(run),
     owed: (_draw, run) => run.errorRounds,
@@ -324,7 +331,8 @@ export const FAMILIES: readonly FamilyRule[] = [
     suits: (run) => run.hasPowerCycles,
     share: 40,
     budgetMs: 60_000,
-    owed: ({ dice }, run) => times(POWER_CYCLES, (number) => powerCycle(dice, number, hasPoints(run))),
+    owed: ({ dice }, run) => times(owedCycles(run), (number) => powerCycle(dice, number, hasPoints(run))),
+    extra: ({ dice }, run) => times(POWER_CYCLES - owedCycles(run), (number) => powerCycle(dice, number, true)),
   },
   {
     name: 'losses',
@@ -379,10 +387,30 @@ function appointsLeaders({ system }: RunShape): boolean {
   return system.appointsLeaders === true;
 }
 
+/** Most bugs of a single node are in its files. */
+function putsPointsFirst(run: RunShape): boolean {
+  return run.nodes === 1 && hasPoints(run);
+}
+
+function priorityOfPoints(run: RunShape): number {
+  return putsPointsFirst(run) ? PRIORITY.points : PRIORITY.usual;
+}
+
+/** A single node has one budget for its contention, crashes and errors. It includes what its power cycles give up. */
+function pointsBudgetMs(run: RunShape): number | undefined {
+  if (!run.isDefault) return undefined;
+  if (putsPointsFirst(run)) return run.hasPowerCycles ? 140_000 : 95_000;
+  return 60_000 + 30_000 * run.pointRounds.length;
+}
+
 /** The known databases are slow to restart, and have met many full disks. */
-function errorsBudgetMs({ isDefault, namesErrors, isKnown }: RunShape): number | undefined {
-  if (!isDefault || namesErrors) return undefined;
-  return isKnown ? 15_000 : 30_000;
+function errorsBudgetMs(run: RunShape): number | undefined {
+  if (!run.isDefault || run.namesErrors || putsPointsFirst(run)) return undefined;
+  return run.isKnown ? 15_000 : 30_000;
+}
+
+function owedCycles(run: RunShape): number {
+  return hasPoints(run) ? CYCLES_BESIDE_POINTS : POWER_CYCLES;
 }
 
 function hasPoints({ pointRounds }: RunShape): boolean {

@@ -13,12 +13,17 @@ const REPEATS = { everyMs: 2000, most: 120 };
 /** What the budgets and the extra rounds depend on. */
 export type Extent = Pick<RunShape, 'isComplete' | 'fixedTimeMs'>;
 
-export interface FamilyRule<Run extends Extent = RunShape> extends Omit<StoredFamily, 'priority' | 'budgetMs'> {
+/** The fields of a family that may depend on the run. */
+type Varying = 'priority' | 'share' | 'budgetMs' | 'joins';
+
+export interface FamilyRule<Run extends Extent = RunShape> extends Omit<StoredFamily, Varying> {
   readonly description: string;
   /** By default, every run gets the family. */
   readonly suits?: (run: Run) => boolean;
   /** Defaults to `PRIORITY.usual`. */
   readonly priority?: number | ((run: Run) => number);
+  readonly share: number | ((run: Run) => number);
+  readonly joins?: (run: Run) => string | undefined;
   readonly budgetMs?: number | ((run: Run) => number | undefined);
   /** The rounds that every run owes the family. */
   readonly owed: (draw: RoundDrawer, run: Run) => readonly Round[];
@@ -49,13 +54,20 @@ export function drawFamilies<Run extends Extent>(
     .map((rule, i) => ({ rule, firsts: firstsOf(rule, usual[i] ?? [], rule.extra?.(draw, run) ?? [], run) }))
     .filter(({ firsts }) => firsts.length > 0);
 
-  const repeatingShares = drawn.reduce((sum, { rule }) => sum + (rule.repeats === undefined ? 0 : rule.share), 0);
+  const repeatingShares = drawn.reduce(
+    (sum, { rule }) => sum + (rule.repeats === undefined ? 0 : shareOf(rule, run)),
+    0,
+  );
   const repeatsPerShare = Math.min(REPEATS.most, loadMs / REPEATS.everyMs) / repeatingShares;
   const rounds = drawn.flatMap(({ rule, firsts }) => {
-    const repeats = rule.repeats?.(draw, run, Math.ceil(rule.share * repeatsPerShare)) ?? [];
+    const repeats = rule.repeats?.(draw, run, Math.ceil(shareOf(rule, run) * repeatsPerShare)) ?? [];
     return [...firsts, ...repeats].map((round) => ({ family: rule.name, ...round }));
   });
   return { families: drawn.map(({ rule }) => storedFamily(rule, run)), rounds };
+}
+
+function shareOf<Run extends Extent>({ share }: FamilyRule<Run>, run: Run): number {
+  return typeof share === 'number' ? share : share(run);
 }
 
 function asOwed(rounds: readonly Round[]): readonly Round[] {
@@ -74,14 +86,14 @@ function firstsOf<Run extends Extent>(
 }
 
 function storedFamily<Run extends Extent>(rule: FamilyRule<Run>, run: Run): StoredFamily {
-  const { name, share, where, isCapped, priority = PRIORITY.usual } = rule;
+  const { name, where, isCapped, priority = PRIORITY.usual } = rule;
   const budgetMs = typeof rule.budgetMs === 'function' ? rule.budgetMs(run) : rule.budgetMs;
   const hasBudget = budgetMs !== undefined && (!run.isComplete || isCapped === true);
   return {
     name,
     priority: typeof priority === 'number' ? priority : priority(run),
-    share,
-    ...defined({ where, isCapped }),
+    share: shareOf(rule, run),
+    ...defined({ where, isCapped, joins: rule.joins?.(run) }),
     ...(hasBudget && { budgetMs: Math.min(budgetMs, BUDGET_SHARE * run.fixedTimeMs) }),
   };
 }

@@ -1,5 +1,6 @@
 import type { Node } from '../../../../src/control/cluster.js';
 import { pointIn, type CrashPoint, type PointsNote } from '../../../../src/history/crash-points.js';
+import { followErrors } from '../../../../src/plugin/aftermath.js';
 import { startWaitMs } from '../../../../src/plugin/limits.js';
 import type { FaultEnd, FaultValue } from '../../../../src/plugin/nemesis.js';
 import type { Random } from '../../../../src/random/random.js';
@@ -10,6 +11,7 @@ import { heldPoint, HOLD_MS } from '../../../steps/triggers/file-operation.js';
 import { failsAtPoints, type Round, type Step } from '../../../store/rounds.js';
 import { started } from '../deadlines.js';
 import type { Recording } from '../recording.js';
+import { awaitAftermath } from './aftermath.js';
 import { drawIn } from './aim.js';
 import { leaveBehind, Maintenance } from './compaction.js';
 import type { Place } from './places.js';
@@ -28,8 +30,19 @@ const LEAST_WRITES = 200;
  * longest after a lag, which a further round would have to build up again.
  */
 const CHAIN_MS = { brief: 1500, long: 30_000, afterLag: 60_000, ofErrors: 5000 };
+/**
+ * A single node often starts so quickly that most crashes would hit its starts. So it gets one of those for each crash
+ * while it serves, and the remaining ones in turns that are short enough for the errors to keep up.
+ */
+const SINGLE_CHAIN = { brief: { ms: CHAIN_MS.brief, crashes: 1 }, long: { ms: 10_000 } };
 /** A node whose clients cannot show that it serves is watched for this long after it is ready. */
 const AFTER_READY_MS = 1000;
+
+/** The limits of a chain of crashes during starts. */
+interface Chain {
+  readonly ms: number;
+  readonly crashes?: number;
+}
 
 interface PointSetting {
   readonly round: Round;
@@ -81,6 +94,10 @@ export class PointRound {
     const states = await Promise.all(crashableNodes(round, this.context.recording.run).map((each) => each.state()));
     // With a node down already, a further crash could cost the quorum.
     if (node === undefined || states.some((state) => state !== 'running')) return;
+    const { context } = this;
+    using _aftermath = this.#isSingle
+      ? followErrors(context.recording.run, (signal) => awaitAftermath(context, signal))
+      : undefined;
     try {
       const hasMore = await this.#playAt(node);
       if (!hasMore || round.points !== undefined) this.#table.finishRole();
@@ -111,15 +128,17 @@ export class PointRound {
     if (!(await this.#crash(node, point))) return false;
     const chainMs = table.hasOnlyStarts || pinned !== undefined ? CHAIN_MS.ofErrors : 0;
     const before = this.#crashed.length;
-    const isCutShort = await this.#crashAtStarts(node, 'starting', chainMs);
+    const isCutShort = await this.#crashAtStarts(node, 'starting', { ms: chainMs });
     return point !== undefined || (isCutShort && this.#crashed.length > before);
   }
 
   async #crashWhileServing(node: Node): Promise<boolean> {
     const point = await this.#watchServing(node);
     if (!(await this.#crash(node, point))) return false;
-    const isBrief = point !== undefined && this.setting.round.points === undefined;
-    const isCutShort = await this.#crashAtStarts(node, 'starting', isBrief ? CHAIN_MS.brief : CHAIN_MS.long);
+    const isPinned = this.setting.round.points !== undefined;
+    const length = point === undefined || isPinned ? 'long' : 'brief';
+    const chain = this.#isSingle && !isPinned ? SINGLE_CHAIN[length] : { ms: CHAIN_MS[length] };
+    const isCutShort = await this.#crashAtStarts(node, 'starting', chain);
     return point !== undefined || isCutShort;
   }
 
@@ -130,19 +149,19 @@ export class PointRound {
     // A second pass would need a second lag.
     this.#table.skipStages();
     seen.snapshot = await leaveBehind(this.context, this.setting.round, [node.name], undefined);
-    if (seen.snapshot === true) return this.#crashAtStarts(node, 'catching-up', CHAIN_MS.afterLag);
+    if (seen.snapshot === true) return this.#crashAtStarts(node, 'catching-up', { ms: CHAIN_MS.afterLag });
     await this.#watchStart(node, 'starting', false);
     return false;
   }
 
-  /** Restarts the node until it gets through without a new point. Returns true if the time was up before that. */
-  async #crashAtStarts(node: Node, phase: CrashPoint['phase'], limitMs: number): Promise<boolean> {
+  /** Restarts the node until it gets through without a new point. Returns true if a limit came before that. */
+  async #crashAtStarts(node: Node, phase: CrashPoint['phase'], { ms, crashes = Infinity }: Chain): Promise<boolean> {
     const { timer } = this.context;
-    const endMs = timer.elapsedMs + limitMs;
-    for (;;) {
-      const hasTime = timer.elapsedMs < endMs;
-      const point = await this.#watchStart(node, phase, hasTime);
-      if (point === undefined) return !hasTime;
+    const endMs = timer.elapsedMs + ms;
+    for (let done = 0; ; done++) {
+      const mayCrash = timer.elapsedMs < endMs && done < crashes;
+      const point = await this.#watchStart(node, phase, mayCrash);
+      if (point === undefined) return !mayCrash;
       if (!(await this.#crash(node, point))) return false;
     }
   }
@@ -263,6 +282,10 @@ export class PointRound {
   #hasExited({ name }: Node): boolean {
     const exits = this.context.recording.run.cluster.unexpectedExits();
     return exits.slice(this.#earlierExits).some(({ node }) => node === name);
+  }
+
+  get #isSingle(): boolean {
+    return this.context.recording.plan.nodes === 1;
   }
 
   get #nemesis(): string {

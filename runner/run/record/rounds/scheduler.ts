@@ -98,19 +98,35 @@ export class Scheduler {
 
   #offerOf(account: Account): Offer | undefined {
     const { family, queue, spentMs } = account;
-    const [owed] = queue.owed(spentMs);
+    const [owed] = queue.owed(this.#chargedMs(account));
     const placed = owed ?? queue.further();
     if (placed === undefined) return undefined;
     return {
       account,
       placed,
-      priority: priorityOf(placed, account),
+      priority: this.#isLeftOver(account) ? PRIORITY.repeat : priorityOf(placed, account),
       share: family.share,
       spentMs,
       roundMs: cutMsOf(placed) ?? installmentMs(placed.round, this.context.timer.unitMs),
       isOwed: owed !== undefined,
       isNew: !this.#playedSequences.has(placed.round.sequence),
     };
+  }
+
+  /** The time that counts against a family's budget. */
+  #chargedMs({ family, spentMs }: Account): number {
+    const guests = this.#accounts.filter((other) => other.family.joins === family.name);
+    return guests.reduce((sumMs, guest) => sumMs + guest.spentMs, spentMs);
+  }
+
+  /** Whether a family has outlasted the one that it joins. After a finding, only the end of their budget counts. */
+  #isLeftOver({ family }: Account): boolean {
+    const host = this.#accounts.find((other) => other.family.name === family.joins);
+    // A replay has no budget for its points, and must get to the last.
+    if (host?.family.budgetMs === undefined || host.family.rounds.length === 0) return false;
+    const chargedMs = this.#chargedMs(host);
+    if ((this.context.plan.life?.number ?? 1) > 1) return chargedMs >= host.family.budgetMs;
+    return host.queue.owed(chargedMs).length === 0;
   }
 
   /** A round that --budget cuts short tests nothing, and may take long to heal. The verdict needs the probe anyway. */
@@ -145,7 +161,10 @@ export class Scheduler {
     const { unitMs } = this.context.timer;
     const pace = this.#pace;
     let sumMs = 0;
-    for (const { family, queue, spentMs } of this.#accounts) {
+    for (const account of this.#accounts) {
+      if (this.#isLeftOver(account)) continue;
+      const { family, queue } = account;
+      const spentMs = this.#chargedMs(account);
       const owed = queue.owed(spentMs);
       const cutsMs = owed.map(cutMsOf).filter((ms) => ms !== undefined);
       const rounds = expectedRounds(owed.flatMap((placed) => (cutMsOf(placed) === undefined ? placed.round : [])));
@@ -173,7 +192,7 @@ function priorityOf({ isRepeat }: PlacedRound, { family, spentMs }: Account): nu
   if (isRepeat === true) return PRIORITY.repeat;
   // Another round in between could erase what a crash has left behind, or take the blame for it.
   const hasPoints = family.name === CRASH_POINTS || family.name === ERROR_POINTS;
-  return hasPoints && spentMs > 0 ? PRIORITY.early : family.priority;
+  return hasPoints && spentMs > 0 ? Math.min(PRIORITY.early, family.priority) : family.priority;
 }
 
 /** A probe that knows no leader cuts nodes off for a fixed time. */
