@@ -27,8 +27,8 @@ const MANY_KEYS = 10_000;
 export const keyValue: Checker = {
   name: 'deletes',
   description:
-    'A key keeps its value until it is changed, and stays deleted. A scan returns all keys of its range in order, and ' +
-    'a batch takes effect as a whole.',
+    'A key keeps its value until it is changed, and stays deleted. A scan returns all keys of its range in order, ' +
+    'and a batch takes effect as a whole.',
   judges: 'safety',
   // The other findings are proven too, but the usual keys will soon give a better example of a stale read.
   stands: ({ rank }) => rank === RANK.own,

@@ -125,7 +125,7 @@ export interface ClientAdapter<Options = unknown> {
   teardown?(run: Run<Options>): Promise<void>;
   /** The operations that the client supports. Defaults to all operations of the system's workloads. */
   readonly operations?: readonly string[];
-  /** Returns true if a run cannot have `deleteKey`, `scan`, `batch` or `readReplica`, although `operations` lists it. */
+  /** Returns true if a run cannot have an optional operation such as `deleteKey`, although `operations` lists it. */
   withholds?(f: string, run: { workload: string; options: unknown; isSimulated: boolean }): boolean;
   /** Returns whether keys may have 170 characters. Otherwise they have at most 20. Called after `setup`. */
   takesLongKeys?(run: Run<Options>): boolean;
