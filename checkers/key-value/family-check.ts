@@ -65,6 +65,11 @@ export function isRead({ invoke: { f } }: Operation): boolean {
   return f === 'read' || f === SCAN;
 }
 
+/** The range and the rows of a successful scan. */
+export function resultOfScan({ completion }: Operation): RecordedScan {
+  return completion?.value as RecordedScan;
+}
+
 /** The keys and values that a change writes. */
 export function* changesBy({ invoke }: Operation, family: KeyFamily): Iterable<readonly [number, unknown]> {
   for (const run of runsOf(invoke, family)) {

@@ -13,7 +13,7 @@ import {
   type Operation,
   type RecordedScan,
 } from '../../src/internal.js';
-import { foundBy, isRead, type WrongRead, type WrongRow } from './family-check.js';
+import { foundBy, isRead, resultOfScan, type WrongRead, type WrongRow } from './family-check.js';
 import { answerWords, changeWords, keyWords, nodeOf, scanWords, shapeWords, storyOf, valueWords } from './words.js';
 
 /** A change that is missing for a shorter time may just be slow to show. */
@@ -87,7 +87,7 @@ function missedWrite(wrong: WrongRead, missed: Missed, answers: Answers, scene: 
   const isSkip = read.invoke.f === SCAN && found === null && isStillStored(operation, read, answers, scene);
   if (!isSkip) return { kind: 'stale-read', brief, rank: generalRank(scene) };
   const skipped = `A scan at ${nodeOf(read)} skipped ${keyWords(family, number)}, which had been written.`;
-  const { rows = [], backward } = read.completion?.value as RecordedScan;
+  const { rows = [], backward } = resultOfScan(read);
   const isAtEnd = rows.every(([key]) => (backward ? Number(key) > number : Number(key) < number));
   return { kind: 'skipped-key', brief: skipped, rank: RANK.own, ...(isAtEnd && { advice: PAGES }) };
 }
@@ -160,7 +160,7 @@ function strayValue(wrong: WrongRead, scene: Scene): Anomaly {
 }
 
 export function misplacedKey({ scan, row }: WrongRow, { family }: Scene): Anomaly {
-  const { limit, from, to, rows = [] } = scan.completion?.value as RecordedScan;
+  const { limit, from, to, rows = [] } = resultOfScan(scan);
   const key = rows[row]?.[0] ?? '';
   const isInside = typeof key === 'number' && from <= key && key < to;
   const isRepeated = rows.slice(0, row).some(([other]) => other === key);

@@ -83,7 +83,7 @@ describe('the manual', () => {
     const files = sourceFiles().filter((name) =>
       /^(checkers|runner\/run\/judge)\/(?!.*(\.test\.ts|testing))/.test(name),
     );
-    const source = [...files, 'src/history/answered.ts', 'src/history/deletes.ts'].map(textOf).join('');
+    const source = [...files, 'src/history/answered.ts', 'src/history/shaped-keys.ts'].map(textOf).join('');
     const kinds = Object.values(OTHER_KINDS).flatMap((group) => Object.keys(group));
     expect(kinds.filter((kind) => !source.includes(`'${kind}'`))).toEqual([]);
   });
