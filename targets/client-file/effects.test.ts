@@ -347,6 +347,8 @@ describe.each(Object.entries(ROWS))('%s', (name, { value, observe, expected, bes
 describe.each(rowsIn('Operations'))('the group %s', (group, required, optional) => {
   const VALUES: Exports = {
     cas: [1, 2],
+    scan: { from: 'a', to: 'b', limit: 1, backward: false },
+    batch: [['write', 'a', 1]],
     txn: [],
     rangeTxn: [],
     transfer: { from: 0, to: 1, amount: 1 },

@@ -63,8 +63,13 @@ describe('the sizes of values', () => {
     expect(Math.max(...lengthsOf(MEGABYTE, 10_000, 50_000_000))).toBeGreaterThan(4096);
   });
 
-  it('are large for some of the first keys that get deleted', () => {
-    expect(lengthsOf(MEGABYTE, 100, 1_000_000_000).filter((length) => length > 1000).length).toBeGreaterThan(5);
+  it('reach the size that the name of a shaped key states, and no more', () => {
+    const sizes = new ValueSizes(MEGABYTE, 'register', 1);
+    const lengths = Array.from({ length: 100 }, (_, i) => {
+      return String(sizes.withTexts({ f: 'write', key: 'f1v2000k07', value: 1_000_000_000 + i }).value).length;
+    });
+    expect(lengths.filter((length) => length > 1000).length).toBeGreaterThan(5);
+    expect(Math.max(...lengths)).toBeLessThanOrEqual(2000);
   });
 
   it('follow from the seed', () => {
