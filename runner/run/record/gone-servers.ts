@@ -43,6 +43,7 @@ export class GoneWatch implements AsyncDisposable {
   readonly #accepted = new Map<Node, { readonly atNs: number; readonly count: number }>();
   readonly #outages = new Map<Node, Outage>();
   readonly #stop = new AbortController();
+  readonly #observing: Disposable;
   readonly #watching: Promise<void>;
   #servedNs = 0;
   #isLoad = false;
@@ -50,7 +51,7 @@ export class GoneWatch implements AsyncDisposable {
   constructor(recording: Recording) {
     this.#recording = recording;
     for (const { name } of recording.run.cluster.nodes) this.#failing.set(name, recording.run.clock.now());
-    recording.observer = (op) => this.#observe(op);
+    this.#observing = recording.observe((op) => this.#observe(op));
     this.#watching = this.#watch();
   }
 
@@ -58,6 +59,7 @@ export class GoneWatch implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort();
     await this.#watching;
+    this.#observing[Symbol.dispose]();
     const { run, recorder, halted } = this.#recording;
     if (halted.aborted) return;
     await Promise.all(run.cluster.nodes.map((node) => this.#try(node)));

@@ -58,8 +58,6 @@ export class Recording {
   readonly halted: AbortSignal;
   /** Also aborts when a violation or a shortage ends the load. The rest of the run then goes on. */
   readonly loadOver: AbortSignal;
-  /** Receives every event after it has been recorded. */
-  observer: ((op: Op) => void) | undefined;
   /** Whether the history already proves a violation, even if it is not the one that a suite expects. */
   isViolated = false;
   /** The length of the load that the first pass has played, in milliseconds. */
@@ -70,6 +68,7 @@ export class Recording {
   overloadedMs = 0;
   /** What the client has measured in its trial, if it does that. */
   limits: LimitsNote | undefined;
+  readonly #observers = new Set<(op: Op) => void>();
   readonly #bound: LivenessBound;
   readonly #looksBack: boolean;
   readonly #halt = new AbortController();
@@ -202,6 +201,12 @@ export class Recording {
     return this.#bound.usualMs;
   }
 
+  /** Passes on every event after it has been recorded, until the result is disposed. */
+  observe(observer: (op: Op) => void): Disposable {
+    this.#observers.add(observer);
+    return { [Symbol.dispose]: () => void this.#observers.delete(observer) };
+  }
+
   /** Notes the times in which faultline itself does not run, until the result is disposed. */
   watchStalls(): Disposable | undefined {
     if (this.parts.provider.virtual !== undefined) return undefined;
@@ -332,7 +337,7 @@ export class Recording {
     this.#events?.push(op);
     this.parts.interim?.observe(op);
     this.sinks.event?.(op);
-    this.observer?.(op);
+    for (const observer of this.#observers) observer(op);
     this.patience?.observe(op);
     if (this.#phase === 'load' && isClientOp(op)) this.#endIfShort();
   }

@@ -137,15 +137,14 @@ export class Conductor {
     const { recording } = this;
     const { progress, admin } = this.#context;
     const hasSequences = playsSequences(recording.plan);
-    recording.observer = (op) => {
+    return recording.observe((op) => {
       this.intervals.observe(op);
       this.bursts.observe(op);
       if (!hasSequences) return;
       progress.observe(op);
       admin.observe(op);
       this.#places.observe(op);
-    };
-    return { [Symbol.dispose]: () => (recording.observer = undefined) };
+    });
   }
 
   /** The end of the load is no failure of this work. Any failure ends the load. */
