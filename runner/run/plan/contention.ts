@@ -11,8 +11,9 @@ import type { Plan } from '../../store/schema.js';
 import { CALM_MS, usualLoadMs } from '../../store/timing.js';
 import type { Load } from './load.js';
 import { meansAll } from './names.js';
+import { INDEPENDENT, MIXED } from './portfolio.js';
 
-type Options = Partial<Pick<TestOptions, 'nemesis' | 'schedule'>>;
+type Options = Partial<Pick<TestOptions, 'nemesis'>>;
 
 const LEAST_CLIENTS = 10;
 /** A contention ends at the first of its limits. The brief one fits into the calm that every load begins with. */
@@ -34,7 +35,8 @@ export function withContention(plan: Plan, options: Options, load: Load): Plan {
   const { concurrency, regularClients = concurrency, rate } = plan;
   const clients = Math.min(concurrency, Math.max(regularClients, contenders(load.served)));
   const spareMs = spareMsOf(plan, options);
-  const shapingMs = plan.deletes === true && spareMs >= SHAPING_MS.least ? Math.min(spareMs, SHAPING_MS.most) : 0;
+  const hasShapes = plan.deletes === true || plan.rangeOperations !== undefined;
+  const shapingMs = hasShapes && spareMs / 2 >= SHAPING_MS.least ? Math.min(spareMs / 2, SHAPING_MS.most) : 0;
   const ms = Math.min(LONG.ms, BRIEF.ms + spareMs - shapingMs);
   const { operations } = spareMs > 0 ? LONG : BRIEF;
   const contention = { clients, operations, ...(shapingMs > 0 && { shapingMs }) };
@@ -51,13 +53,15 @@ function afterGivingUp(family: StoredFamily, ms: number): StoredFamily {
 
 /**
  * The time that a load can give up without getting longer. A cluster needs all of it for its failovers, and a user who
- * names faults or a schedule wants it spent on those.
+ * names faults or sequences wants it spent on those.
  */
-function spareMsOf(plan: Plan, { nemesis, schedule }: Options): number {
-  const { nodes, nemeses, timeMs, rounds, families = [] } = plan;
+function spareMsOf(plan: Plan, { nemesis }: Options): number {
+  const { nodes, nemeses, timeMs, rounds, schedule = [], families = [] } = plan;
   if (nodes > 1) return 0;
   if (nemeses.length === 0) return timeMs - BRIEF.ms;
-  if (schedule !== undefined || !meansAll(nemesis)) return 0;
+  // The command for a repeat names the default schedule too, and must get the same plan.
+  const isUsual = schedule.every((name) => name === MIXED || name === INDEPENDENT);
+  if (!isUsual || !meansAll(nemesis)) return 0;
   if (rounds === undefined) return inWholeSeconds(INDEPENDENT_SHARE * timeMs);
   const unitMs = assumedElectionMs(plan);
   // How long the points take shows only in the run.
