@@ -312,8 +312,8 @@ describe("a plug-in's workload", () => {
 it.each(WORKLOADS)('$name describes and tries each of its operations', (workload) => {
   const { operations, trial = [] } = defineWorkload({ ...workload });
   const names = new Set(Object.keys(operations));
-  // A step of the trial has one key, so `examine` tries the operations that span several.
-  const examined = [...names].filter((f) => operations[f]?.spansPartitions === true);
+  // A step of the trial has one key, so the operations that span several are tried separately.
+  const examined = [...names].filter((f) => operations[f]?.spansPartitions === true || operations[f]?.packing);
   const described = [...names].filter((f) => operations[f]?.parameters !== undefined);
   expect([new Set(described), new Set([...trial.map(({ f }) => f), ...examined])]).toEqual([names, names]);
 });

@@ -20,7 +20,7 @@ const FORM = z
     parameters: TEXTS,
     keyless: z.boolean(),
     synonyms: TEXTS,
-    result: z.enum(['number', 'list', 'unordered', 'identifier', 'offset', 'records', 'ignored']),
+    result: z.enum(['number', 'list', 'unordered', 'identifier', 'offset', 'records', 'pairs', 'ignored']),
     refusal: z.string(),
     follows: z.string(),
     atPrimary: z.boolean(),
@@ -36,6 +36,7 @@ const FORM = z
 const OPERATION = FORM.extend({
   meaning: z.string(),
   optional: z.boolean().optional(),
+  packing: z.object({ unpack: METHOD, pack: METHOD }).optional(),
   readOnly: z
     .custom((value) => ['boolean', 'function'].includes(typeof value), 'expected true, false or a function')
     .optional(),

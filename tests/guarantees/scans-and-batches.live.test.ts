@@ -6,12 +6,14 @@ import { EXIT } from '../../src/internal.js';
 import { faultline, scratchFolder } from '../support/command.js';
 
 const CLIENT = join(import.meta.dirname, '../fixtures/ordered/client.mjs');
+/** Its first shape has long keys and large batches, so even a slow machine gets to those. */
+const SEED = '18';
 const LONG_KEY = /"key":"f\d+(v\d+)?x{100}/;
 const { folder, file } = scratchFolder();
 
 async function test(name: string, client: string, ...words: string[]) {
   const results = join(folder, name);
-  const fixed = ['--nemesis', 'none', '--time', '3s', '--rate', '400', '--seed', '1', '--results', results];
+  const fixed = ['--nemesis', 'none', '--time', '3s', '--rate', '400', '--seed', SEED, '--results', results];
   const { exitCode, stdout, stderr } = await faultline('test', '--client', client, ...fixed, ...words);
   const stored = (path: string): string => readFileSync(join(results, 'latest', path), 'utf8');
   return { exitCode, output: (stdout + stderr).replaceAll(/\s+/g, ' '), stored };
