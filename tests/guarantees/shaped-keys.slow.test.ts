@@ -27,6 +27,8 @@ interface Setting {
   /** The share of the changes whose outcome is unknown. They land at once, later or never. */
   readonly doubt?: number;
   readonly mostSteps?: number;
+  /** From this time on, in nanoseconds, no change gets an answer or has an effect. */
+  readonly readOnlyFrom?: number;
   readonly data?: 'disposable' | 'users';
 }
 
@@ -50,10 +52,11 @@ class Store {
     this.#random = Random.fromSeed(setting.seed ?? 1);
   }
 
-  perform({ f, key, value }: Call): { type: Op['type']; value?: unknown } {
+  perform({ f, key, value, time }: Call & { time?: number }): { type: Op['type']; value?: unknown } {
     if (this.#random.float() < 0.01) this.#apply(this.#delayed.pop() ?? []);
     if (f === 'read') return { type: 'ok', value: this.#read(String(key)) };
     if (f === 'scan') return { type: 'ok', value: this.#scan(value as ScanRange) };
+    if (Number(time) >= (this.setting.readOnlyFrom ?? Infinity)) return { type: 'info' };
     const steps = (f === 'batch' ? value : [[f, key, value]]) as readonly BatchStep[];
     if (steps.length > (this.setting.mostSteps ?? Infinity)) {
       this.refusals++;
@@ -145,6 +148,14 @@ describe('a correct store', () => {
     expect(store.refusals).toBeGreaterThan(0);
     expect(store.refusals).toBeLessThan(batches / 5);
     expect(store.missingDeletes).toBe(0);
+  });
+
+  it('still has its data read after a long time without changes', async () => {
+    const { calls } = await play({ readOnlyFrom: 2e9 });
+    const stored = new Set(calls.filter(({ time }) => time < 2e9).map(({ key }) => familyOf(key)?.name));
+    const lastReads = calls.filter(({ f, time }) => f === 'read' && time > 11e9 && time < 12e9);
+    expect(lastReads.some(({ key }) => stored.has(familyOf(key)?.name))).toBe(true);
+    expect(calls.filter(({ f, time }) => f === 'batch' && time > 2.1e9)).toEqual([]);
   });
 
   it("gets few and short keys if its data is the user's", async () => {

@@ -8,7 +8,7 @@ const MOST = { reads: 1000, families: 64 };
 /** The keys that a final phase reads, in order of first use: all usual ones, and a sample of the shaped ones. */
 export class UsedKeys implements Iterable<Key> {
   readonly #usual = new Set<Key>();
-  /** Those that were changed, the latest last. */
+  /** Those that may have been changed. */
   readonly #shaped = new Set<Key>();
   readonly #families = new Set<string>();
 
@@ -18,12 +18,12 @@ export class UsedKeys implements Iterable<Key> {
     if (op.key === undefined || this.#usual.has(op.key)) return;
     const family = familyOf(op.key);
     if (family === undefined) return void this.#usual.add(op.key);
-    if (op.type !== 'invoke' || !changesData(op)) return;
+    if (op.type === 'invoke' || op.type === 'fail' || !changesData(op)) return;
     for (const key of changedKeysOf(op, family)) this.#shaped.add(key);
-    this.#families.add(family.name);
+    if (op.type === 'ok') this.#families.add(family.name);
   }
 
-  /** The names of the latest families of shaped keys. */
+  /** The names of the latest families with an acknowledged change. */
   get families(): readonly Key[] {
     return [...this.#families].slice(-MOST.families);
   }

@@ -53,6 +53,8 @@ interface State {
   readonly nextValue: number;
   readonly used: Volume;
   readonly limits: BatchLimits;
+  /** Whether the latest change did not succeed. */
+  readonly isFailing: boolean;
   /** The keys of the last acknowledged changes, and those that are read next. */
   readonly latest: readonly string[];
   readonly doubtful: readonly string[];
@@ -82,6 +84,7 @@ export function withShapes(run: Run, write: string, load: Generator): Generator 
       nextValue: FIRST_SHAPED_VALUE,
       used: { keys: 0, bytes: 0 },
       limits: {},
+      isFailing: false,
       latest: [],
       doubtful: [],
       disruptions: 0,
@@ -126,11 +129,11 @@ class Shaping implements Generator {
     if (key !== undefined && draw() < 0.5)
       return { op: { f: 'read', key, value: null }, state: { ...state, doubtful } };
 
-    const { families, used, limits, nextValue } = state;
+    const { families, used, limits, isFailing, nextValue } = state;
     const allowed = allowedAfter((context.time - (state.startNs ?? 0)) / NS_PER_S, scale);
     const left = { keys: allowed.keys - used.keys, bytes: allowed.bytes - used.bytes };
     const current = { ...shape, family: families.find(({ name }) => name === shape.family.name) ?? shape.family };
-    const turn = nextTurn({ scale, shape: current, families, mayChange, left, limits, nextValue, draw });
+    const turn = nextTurn({ scale, shape: current, families, mayChange, left, limits, isFailing, nextValue, draw });
     return {
       op: turn.op,
       state: {
@@ -148,7 +151,9 @@ class Shaping implements Generator {
     const { scale, random } = this.setting;
     const shape = drawShape(state.shapes, state.families, scale, random.fork(`shape ${state.shapes}`));
     const isNew = !state.families.includes(shape.family);
-    const families = isNew ? [...state.families, shape.family].slice(-FAMILIES) : state.families;
+    // An outage leaves many families without data, which must not crowd out the others.
+    const kept = state.families.filter(({ acknowledged, openWrites }) => acknowledged > 0 || openWrites > 0);
+    const families = isNew ? [...kept, shape.family].slice(-FAMILIES) : state.families;
     return { ...state, shapes: state.shapes + 1, shape, calls: shape.calls, families };
   }
 
@@ -184,6 +189,7 @@ function learning(before: State, event: Op): State {
   const learned = {
     ...state,
     families: replacing(state.families, afterChange(family, runs, type)),
+    isFailing: type !== 'ok',
     limits: f === BATCH ? afterBatch(state.limits, family, keysIn(runs), type === 'ok') : state.limits,
   };
   if (type === 'ok') return { ...learned, latest: [...state.latest, ...keys].slice(-KEYS.latest) };

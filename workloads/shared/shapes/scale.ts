@@ -4,6 +4,7 @@ import { BATCH, clientNodes, DELETE_KEY, hasDisposableData, SCAN, type Run } fro
 /** An amount of work for the system. A row of a scan counts as a part of a change. */
 export interface Volume {
   readonly keys: number;
+  /** Only large values count. */
   readonly bytes: number;
 }
 
@@ -32,7 +33,7 @@ export interface Scale {
 const PER_SECOND = {
   oneNode: { keys: 6000, bytes: 1_000_000 },
   cluster: { keys: 300, bytes: 50_000 },
-  shared: { keys: 8, bytes: 2000 },
+  shared: { keys: 8, bytes: 0 },
 };
 /** The volume is granted this early, and after that time it grows only slowly, so that a long run fills no disk. */
 const PACE = { aheadSeconds: 5, fullSeconds: 120, laterShare: 1 / 50 };

@@ -14,6 +14,8 @@ export interface Setting {
   /** The volume that the load may still have. */
   readonly left: Volume;
   readonly limits: BatchLimits;
+  /** While changes fail, batches would only use up the volume. */
+  readonly isFailing: boolean;
   readonly nextValue: number;
   /** Returns a further uniform number in [0, 1) at each call. */
   readonly draw: () => number;
@@ -32,6 +34,8 @@ const NOTHING: Volume = { keys: 0, bytes: 0 };
 const STEP_BYTES = 60;
 /** Values are on average this much shorter than the longest of their family. */
 const MEAN_SHARE = 1 / 4;
+/** A batch changes at most this share of a family, so that small families leave most of the volume to large ones. */
+const BATCH_SHARE = 1 / 4;
 /** A row of a scan costs this share of a change. */
 const ROW_SHARE = 1 / 8;
 /** The share of the scans that cover a whole family. The others reach up to this many keys to each side of one. */
@@ -40,7 +44,8 @@ const SCANS = { whole: 0.4, reach: 1000 };
 export function nextTurn(setting: Setting): Turn {
   const { scale, shape, mayChange, left, draw } = setting;
   const { family, weights } = shape;
-  const hasVolume = left.keys > 0 && left.bytes > 0;
+  // Large values use up the bytes, which must not keep a store of small ones from growing.
+  const hasVolume = left.keys > 0 && (left.bytes > 0 || family.valueBytes === 0);
   const isPossible: Readonly<Record<Action, boolean>> = {
     add: mayChange && hasVolume && roomIn(family, scale) > 0,
     overwrite: mayChange && hasVolume && livingIn(family) > 0,
@@ -92,9 +97,13 @@ function repetition(failed: KeyRun, setting: Setting): Turn {
 }
 
 /** Half of the batches are nearly full, because those build up a large store. */
-function batchSize({ scale, shape: { family, batch }, limits, left, draw }: Setting): number {
+function batchSize({ scale, shape: { family, batch }, limits, isFailing, left, draw }: Setting): number {
+  if (isFailing) return 1;
   const fitting = scale.requestBytes / (STEP_BYTES + family.name.length + family.valueBytes);
-  const most = Math.max(1, Math.floor(Math.min(batch, fitting, mostSteps(limits, family), left.keys)));
+  const most = Math.max(
+    1,
+    Math.floor(Math.min(batch, BATCH_SHARE * family.count, fitting, mostSteps(limits, family), left.keys)),
+  );
   return draw() < 0.5 ? spread(most, draw()) : most - Math.floor((draw() * most) / 2);
 }
 
@@ -103,7 +112,7 @@ function changing(family: Family, runs: readonly KeyRun[], scale: Scale): Turn {
   const values = keysIn(runs.filter(({ value }) => value !== null));
   return {
     op: changeOf(family, runs, scale),
-    volume: { keys, bytes: keys * family.name.length + values * family.valueBytes * MEAN_SHARE },
+    volume: { keys, bytes: values * family.valueBytes * MEAN_SHARE },
     family: { ...family, openWrites: family.openWrites + Number(values > 0) },
     values,
   };
@@ -125,7 +134,7 @@ function scan(setting: Setting): Turn {
   const keys = ROW_SHARE * Math.min(limit, to - from, family.written - family.deleted);
   return {
     op: scanOf(family, { from, to, limit, backward: draw() < 0.5 }),
-    volume: { keys, bytes: keys * (family.name.length + family.valueBytes * MEAN_SHARE) },
+    volume: { keys, bytes: keys * family.valueBytes * MEAN_SHARE },
   };
 }
 
