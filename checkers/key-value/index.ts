@@ -13,13 +13,13 @@ import {
   type KeyFamily,
   type OperationList,
 } from '../../src/internal.js';
-import { changesBy, checkFamily, isRead } from './family-check.js';
+import { changesBy, checkFamily, isRead, type FamilyResult, type WrongRead } from './family-check.js';
 import { findingOf, misplacedKey, RANK, type Scene } from './finding.js';
 import { keyWords } from './words.js';
 
 const EXAMPLES = 5;
 /** Explaining a finding takes another pass over its family, and one about a stray value a pass over all of them. */
-const EXPLAINED = { inFamily: 8, strayValues: 8 };
+const EXPLAINED = { first: 4, lasting: 4, strayValues: 8 };
 /** A run that has written fewer keys has nothing to add to its count of writes. */
 const MANY_KEYS = 10_000;
 
@@ -51,7 +51,7 @@ function check(history: History, { nodes }: CheckContext): CheckResult {
     const writerOf = (value: unknown) => writerIn(families, value);
     const scene: Scene = { family, operations, isOneNode: nodes.length === 1, faults, finalIndex, writerOf };
     findings.push(...wrongRows.slice(0, EXAMPLES).map((row) => misplacedKey(row, scene)));
-    for (const wrong of wrongReads.slice(0, EXPLAINED.inFamily))
+    for (const wrong of worthExplaining(wrongReads))
       if (wrong[0].missed !== undefined || ++counts.strayValues <= EXPLAINED.strayValues)
         findings.push(findingOf(wrong, scene));
   }
@@ -65,6 +65,13 @@ function check(history: History, { nodes }: CheckContext): CheckResult {
     ),
     extent: { unit: 'key', total, affected: counts.affected },
   };
+}
+
+/** The keys that were wrong first, and those that were wrong last. Only the latter can show that a write is lost. */
+function worthExplaining(wrongReads: FamilyResult['wrongReads']): FamilyResult['wrongReads'] {
+  const lastOf = (reads: readonly WrongRead[]): number => reads.at(-1)?.read.invoke.index ?? 0;
+  const others = wrongReads.slice(EXPLAINED.first).sort((a, b) => lastOf(b) - lastOf(a));
+  return [...wrongReads.slice(0, EXPLAINED.first), ...others.slice(0, EXPLAINED.lasting)];
 }
 
 function validResult(written: number, deleted: number): CheckResult {
