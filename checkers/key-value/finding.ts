@@ -165,12 +165,12 @@ export function misplacedKey({ scan, row }: WrongRow, { family }: Scene): Anomal
   const isInside = typeof key === 'number' && from <= key && key < to;
   const isRepeated = rows.slice(0, row).some(([other]) => other === key);
   const flaws = [
-    [row >= limit, `beyond its limit of ${limit}`],
-    [!isInside, 'which is outside of its range'],
-    [isRepeated, 'twice'],
+    [row >= limit, `, beyond its limit of ${limit}`],
+    [!isInside, ', which is outside of its range'],
+    [isRepeated, ' twice'],
   ] as const;
-  const flaw = flaws.find(([applies]) => applies)?.[1] ?? 'out of order';
-  const brief = `A scan at ${nodeOf(scan)} returned ${keyWords(family, key)}, ${flaw}.`.replace(', twice', ' twice');
+  const flaw = flaws.find(([applies]) => applies)?.[1] ?? ', out of order';
+  const brief = `A scan at ${nodeOf(scan)} returned ${keyWords(family, key)}${flaw}.`;
   return {
     kind: 'misplaced-key',
     brief,

@@ -1,3 +1,4 @@
+import { hasShapedKeys, type ShapedOperations } from '../../src/history/shaped-keys.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { Checker } from '../../src/plugin/checker.js';
 import type { System } from '../../src/plugin/system.js';
@@ -34,14 +35,10 @@ export function promisedCheckers(workload: Workload, promise: string | undefined
 /** The same for a run, which may also have shaped keys. A weaker promise says nothing about those. */
 export function plannedCheckers(
   workload: Workload,
-  plan: {
-    readonly promise?: string | undefined;
-    readonly deletes?: boolean;
-    readonly rangeOperations?: readonly string[];
-  },
+  plan: ShapedOperations & { readonly promise?: string | undefined },
 ): readonly Checker[] {
   const promised = promisedCheckers(workload, plan.promise);
-  if (plan.deletes !== true && plan.rangeOperations === undefined) return promised;
+  if (!hasShapedKeys(plan)) return promised;
   const others = promised.map(onOtherKeys);
   return (plan.promise ?? LINEARIZABLE) === LINEARIZABLE ? [...others, keyValue] : others;
 }

@@ -48,6 +48,16 @@ const SHAPED = /^(f\d+(?:v(\d+))?x*k)(\d{1,5}|N{1,5})$/;
 /** Stored runs also have keys such as `del7`, each of which is a family by itself. */
 const LONE = /^del\d+$/;
 
+/** The fields of a plan or a run that name its operations on shaped keys. */
+export interface ShapedOperations {
+  readonly deletes?: boolean | undefined;
+  readonly rangeOperations?: readonly string[] | undefined;
+}
+
+export function hasShapedKeys({ deletes, rangeOperations }: ShapedOperations): boolean {
+  return deletes === true || rangeOperations !== undefined;
+}
+
 export function keyFamily(number: number, shape: { digits: number; valueBytes: number; padding: number }): KeyFamily {
   const { digits, valueBytes, padding } = shape;
   const prefix = `f${number}${valueBytes === 0 ? '' : `v${valueBytes}`}${'x'.repeat(padding)}k`;

@@ -2,6 +2,7 @@
  * Plans the contention with which a load begins on nodes that faultline owns. Races between the threads of one process
  * need many clients on few keys, and no fault. `record/contention.ts` plays it.
  */
+import { hasShapedKeys } from '../../../src/history/shaped-keys.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { defined } from '../../shared/defined.js';
 import type { StoredFamily } from '../../store/families.js';
@@ -35,7 +36,7 @@ export function withContention(plan: Plan, options: Options, load: Load): Plan {
   const { concurrency, regularClients = concurrency, rate } = plan;
   const clients = Math.min(concurrency, Math.max(regularClients, contenders(load.served)));
   const spareMs = spareMsOf(plan, options);
-  const hasShapes = plan.deletes === true || plan.rangeOperations !== undefined;
+  const hasShapes = hasShapedKeys(plan);
   const shapingMs = hasShapes && spareMs / 2 >= SHAPING_MS.least ? Math.min(spareMs / 2, SHAPING_MS.most) : 0;
   const ms = Math.min(LONG.ms, BRIEF.ms + spareMs - shapingMs);
   const { operations } = spareMs > 0 ? LONG : BRIEF;

@@ -15,6 +15,8 @@ const IN_JAM = 64;
 export function withSpareClients(plan: Plan, { target, system, workload }: Choices, { served, contends }: Load): Plan {
   if (workload.takesSpareClients !== true) return plan;
   const jams = plan.rounds !== undefined && plan.nemeses.includes('jam') && !isWellKnown(target.traits, system);
-  const concurrency = Math.max(jams ? served * Math.floor(IN_JAM / served) : 0, contends ? contenders(served) : 0);
+  const forJams = jams ? served * Math.floor(IN_JAM / served) : 0;
+  const forContention = contends ? contenders(served) : 0;
+  const concurrency = Math.max(forJams, forContention);
   return concurrency > plan.concurrency ? { ...plan, concurrency, regularClients: plan.concurrency } : plan;
 }

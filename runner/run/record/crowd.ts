@@ -16,8 +16,8 @@ interface CrowdSetting {
 }
 
 /**
- * Decides how many clients contend. Spare clients join one by one while the system serves everybody in good time, and
- * all leave at a sign of strain. So a system that is slow, or takes few connections, gets no more than it can bear.
+ * Decides how many clients contend. Spare clients join one by one while calls succeed quickly. They all leave after a
+ * slow call, an unknown outcome or a refused connection, so that a slow system is not overloaded.
  */
 export class Crowd {
   /** The threads below this number may work. */

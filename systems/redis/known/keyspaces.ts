@@ -28,7 +28,7 @@ import { Topology } from './topology.js';
 
 const LOOKUP_MS = 1000;
 const PAUSE_MS = 200;
-/** A server answers nobody else while it deletes them. */
+/** One DEL has at most this many keys, because the server answers no other client while it runs. */
 const KEYS_PER_REMOVAL = 10_000;
 /** The time limits for closing a slot. After a fault, the members take two node timeouts to trust a primary again. */
 const CLOSING_MS = { usual: 4000, afterFaults: 45_000 };

@@ -61,7 +61,9 @@ export function livingIn({ acknowledged, deleted }: Family): number {
 
 /** The number of keys that can be added. */
 export function roomIn({ count, written, deleted, isSealed }: Family, { overwrites }: Scale): number {
-  return isSealed ? 0 : count - written + (overwrites ? deleted : 0);
+  if (isSealed) return 0;
+  const reusable = overwrites ? deleted : 0;
+  return count - written + reusable;
 }
 
 export function numberAtPosition({ stride, count }: Family, position: number): number {

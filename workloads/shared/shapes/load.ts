@@ -6,6 +6,7 @@ import {
   changesData,
   familyOf,
   FIRST_SHAPED_VALUE,
+  hasShapedKeys,
   isShaped,
   keysIn,
   NS_PER_S,
@@ -24,7 +25,7 @@ import {
 } from '../../../src/internal.js';
 import { afterBatch, type BatchLimits } from './batch-limits.js';
 import { afterChange, type Family } from './family.js';
-import { allowedAfter, hasShapedKeys, scaleOf, type Scale, type Volume } from './scale.js';
+import { allowedAfter, scaleOf, type Scale, type Volume } from './scale.js';
 import { drawShape, type Shape } from './shape.js';
 import { nextTurn } from './turn.js';
 

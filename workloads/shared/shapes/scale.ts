@@ -41,10 +41,6 @@ const LONG_PADDING = 150;
 /** The limit of a request if the client states none. */
 const USUAL_REQUEST_BYTES = 250_000;
 
-export function hasShapedKeys({ deletes, rangeOperations }: Run): boolean {
-  return deletes === true || rangeOperations !== undefined;
-}
-
 /** A later life may have lost an operation that the plan has. */
 export function uses({ deletes, rangeOperations = [], system }: Run, f: string): boolean {
   const isPlanned = f === DELETE_KEY ? deletes === true : rangeOperations.includes(f);
